@@ -35,7 +35,7 @@ final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener {
   }
 
   private synchronized void follow() {
-    View view = swarm.view();
+    View view = swarm.knownView();
     tasks.clear();
     view.tasks().forEach(this::add);
     revision = view.revision();

@@ -79,6 +79,9 @@ final class ContainerRoutes {
     filters.allow("health", VERDICTS);
     filters.get("publish").forEach(ports -> PortFilter.parse("publish", ports));
     filters.get("expose").forEach(ports -> PortFilter.parse("expose", ports));
+    if (access.seat().isLeaderless() && (filters.has("node") || filters.has("scope"))) {
+      access.member().view(); // waits for a leader, or refuses: this node's share is no answer
+    }
     TaskContainers containers = TaskContainers.of(access);
     ContainerJson json = new ContainerJson(containers.view(), access.seat().time().now());
     long limit = call.count("limit");

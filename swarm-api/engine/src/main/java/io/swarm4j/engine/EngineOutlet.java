@@ -111,6 +111,9 @@ final class EngineOutlet implements Outlet {
     if (Set.of("create", "prune").contains(reference)) {
       return true; // the one depends on the driver, the other concerns both
     }
+    if (access.seat().isLeaderless()) {
+      return NetworkRoutes.knownHere(access.seat(), reference) != null;
+    }
     try {
       Network found = access.member().networks().get(reference);
       // An engine has its own built-in ones, but services are meant to use those of the swarm.

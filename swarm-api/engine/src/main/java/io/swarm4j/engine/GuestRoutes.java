@@ -87,7 +87,7 @@ final class GuestRoutes {
         });
   }
 
-  /** On a worker that reaches no manager, a name can only be that of a network of the engine. */
+  /** On a node that reaches no leader, a name can only be that of a network of the engine. */
   private Guests.Place attach(Guests.Guest guest) {
     if (!access.isCutOff()) {
       access.member();
@@ -95,7 +95,7 @@ final class GuestRoutes {
     try {
       return access.seat().attach(guest);
     } catch (UnavailableException unreached) {
-      if (access.isCutOff()) {
+      if (access.isCutOff() || access.seat().isLeaderless()) {
         return new Guests.Place(null, List.of());
       }
       throw unreached;

@@ -30,7 +30,7 @@ final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
   }
 
   private synchronized void follow() {
-    View view = swarm.view();
+    View view = swarm.knownView();
     view.tasks().forEach(task -> sweep(task, view));
     watch = swarm.watch(view.revision(), change -> change.after() instanceof Task, this);
   }

@@ -43,6 +43,11 @@ public interface NodeSeat {
     return swarm();
   }
 
+  /** Whether it is a manager that knows of no leader, and therefore goes by {@link #local}. */
+  default boolean isLeaderless() {
+    return false;
+  }
+
   /** Addresses at which the node finds managers, as far as they are known without the whole. */
   default List<String> managers() {
     return List.of();

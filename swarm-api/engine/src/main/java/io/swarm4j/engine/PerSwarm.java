@@ -37,7 +37,7 @@ final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
    * @throws ApiException if it is in none, or can not read it
    */
   synchronized T get() {
-    Swarm swarm = onWorkers ? Access.local(seat) : Access.member(seat);
+    Swarm swarm = onWorkers && seat.swarm() == null ? Access.local(seat) : Access.member(seat);
     T known = present;
     if (known == null || !swarm.equals(of)) {
       close();

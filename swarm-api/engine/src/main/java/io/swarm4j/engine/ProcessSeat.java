@@ -53,6 +53,12 @@ record ProcessSeat(SwarmNode node) implements NodeSeat {
   }
 
   @Override
+  public boolean isLeaderless() {
+    Swarm whole = swarm();
+    return whole != null && !whole.equals(local());
+  }
+
+  @Override
   public List<String> managers() {
     return node.managers();
   }
@@ -100,7 +106,11 @@ record ProcessSeat(SwarmNode node) implements NodeSeat {
 
   @Override
   public List<Network> networks() {
-    return swarm() == null ? node.networks() : NodeSeat.super.networks();
+    Swarm whole = swarm();
+    if (whole == null) {
+      return node.networks();
+    }
+    return isLeaderless() ? whole.knownView().networks() : NodeSeat.super.networks();
   }
 
   @Override

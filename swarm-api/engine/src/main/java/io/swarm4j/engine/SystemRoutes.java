@@ -193,6 +193,7 @@ final class SystemRoutes {
 
   private ObjectNode swarm() {
     Swarm swarm = access.seat().swarm();
+    boolean leaderless = access.seat().isLeaderless();
     Node self = access.seat().self();
     ObjectNode node =
         Json.object()
@@ -200,8 +201,8 @@ final class SystemRoutes {
             .put("NodeAddr", self == null ? "" : self.status().address())
             .put("LocalNodeState", access.seat().standing().name().toLowerCase(Locale.ROOT))
             .put("ControlAvailable", access.isManager())
-            .put("Error", "");
-    if (swarm == null || self == null) {
+            .put("Error", leaderless ? String.join("; ", access.seat().troubles()) : "");
+    if (swarm == null || self == null || leaderless) {
       List<String> known = access.seat().managers();
       return known.isEmpty()
           ? node.putNull("RemoteManagers")

@@ -209,6 +209,11 @@ final class ManagerPart implements AutoCloseable {
     return group.leader() != null;
   }
 
+  /** Whether a reader of the present state would have to wait for other managers. */
+  boolean isLeaderless() {
+    return manager.store().failure().isPresent() || (group.leader() == null && !isOnlyManager());
+  }
+
   /** Whether nobody else could lead. */
   boolean isOnlyManager() {
     return group.isOnlyMember();

@@ -438,10 +438,11 @@ final class MemberNode implements AutoCloseable {
     return present;
   }
 
-  /** The same as far as this node goes by itself: on a worker, its own tasks. */
+  /** The same as far as this node goes by itself: on a worker or without a leader, its tasks. */
   Host local() {
     Host present = host;
-    return present == null ? worker.host() : present;
+    ManagerPart part = manager;
+    return present == null || part == null || part.isLeaderless() ? worker.host() : present;
   }
 
   /** What it does for its own clients in any role. */
