@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.apache.ratis.proto.RaftProtos.RaftClientRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadRequestTypeProto;
+import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -45,13 +48,20 @@ record RatisWires(RaftServer server, RaftGroupId group, Division division)
     server.getServerRpc().handleException(RaftPeerId.valueOf(member), new IOException(why), true);
   }
 
+  /** A complete one: the peer may lead without this member knowing it yet. */
   private ReadIndexRequestProto question(RaftPeerId peer) {
+    RaftRpcRequestProto toPeer =
+        RaftRpcRequestProto.newBuilder()
+            .setReplyId(peer.toByteString())
+            .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
+            .build();
     return ReadIndexRequestProto.newBuilder()
-        .setServerRequest(
-            RaftRpcRequestProto.newBuilder()
-                .setRequestorId(server.getId().toByteString())
-                .setReplyId(peer.toByteString())
-                .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString())))
+        .setServerRequest(toPeer.toBuilder().setRequestorId(server.getId().toByteString()))
+        .setClientRequest(
+            RaftClientRequestProto.newBuilder()
+                .setRpcRequest(
+                    toPeer.toBuilder().setRequestorId(ClientId.emptyClientId().toByteString()))
+                .setRead(ReadRequestTypeProto.getDefaultInstance()))
         .build();
   }
 }

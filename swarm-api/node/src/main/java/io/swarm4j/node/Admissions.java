@@ -27,6 +27,7 @@ import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -171,11 +172,12 @@ final class Admissions {
     return authority;
   }
 
-  /** Where managers are found. */
+  /** Where managers are found, the leader first. */
   static List<String> managers(State state) {
     return state.nodes().stream()
         .map(Node::manager)
         .filter(Objects::nonNull)
+        .sorted(Comparator.comparing(status -> !status.leader()))
         .map(Node.ManagerStatus::address)
         .filter(address -> !address.isEmpty())
         .toList();

@@ -16,20 +16,22 @@ final class KnownManagers {
   private @Nullable String leader;
 
   /**
-   * Starts with what is known.
+   * Starts with what is known; the first is presumed to lead, as it did when the list was made.
    *
-   * @param changed gets the addresses whenever they have changed, on the caller's thread
+   * @param changed gets the addresses whenever they or their order have changed, on the caller's
+   *     thread
    */
   KnownManagers(List<String> known, Consumer<List<String>> changed) {
     this.addresses.addAll(known);
     this.changed = changed;
+    this.leader = known.isEmpty() ? null : known.get(0);
   }
 
   /** Replaces what is known; an empty list is not believed. */
   void set(List<String> known) {
     List<String> news;
     synchronized (this) {
-      if (known.isEmpty() || addresses.equals(new LinkedHashSet<>(known))) {
+      if (known.isEmpty() || List.copyOf(addresses).equals(known.stream().distinct().toList())) {
         return;
       }
       addresses.clear();
