@@ -54,6 +54,8 @@
           <exclude>META-INF/*.DSA</exclude>
           <exclude>META-INF/*.RSA</exclude>
           <exclude>**/module-info.class</exclude>
+          <!-- Read at each start for TLS to a Docker Engine, which this program does not use. -->
+          <exclude>org/publicsuffix/**</exclude>
         </excludes>
       </unpackOptions>
     </dependencySet>

@@ -107,7 +107,14 @@ public final class RaftLog implements ReplicatedLog {
 
   /** Loads the classes that a member needs; the first one of a JVM starts sooner after that. */
   public static void load() {
+    loadLibraries();
     RatisClasses.load();
+  }
+
+  /** The part of {@link #load} that is worth doing beside a start that is under way. */
+  public static void loadLibraries() {
+    RatisClasses.loadTransport();
+    RatisClasses.loadStorage();
     Batch.load();
   }
 

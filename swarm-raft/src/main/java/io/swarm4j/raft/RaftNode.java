@@ -89,6 +89,7 @@ final class RaftNode implements AutoCloseable {
     DiskSpace.check(options.directory());
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
+      RatisClasses.loadTransport();
       companions = MemberResolver.use(options.group().toString(), tcp.addresses());
     }
     RaftProperties properties = RatisSettings.properties(options);

@@ -7,6 +7,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -17,12 +18,16 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.retry.RetryPolicy;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +39,34 @@ final class RatisClasses {
 
   private RatisClasses() {}
 
+  /**
+   * Loads the native libraries of Ratis's Netty. Its classes depend on each other in cycles, so two
+   * threads must not initialize them at the same time.
+   */
+  static synchronized void loadTransport() {
+    HostGuard.raise();
+    initialize(GrpcFactory.class); // sets properties that Netty reads
+    initialize(OpenSsl.class);
+    initialize(Epoll.class);
+  }
+
+  /** Sets up what a member's start waits for after its transport. */
+  static void loadStorage() {
+    ManagementFactory.getPlatformMBeanServer(); // each member registers there
+    initialize(SegmentedRaftLogOutputStream.class);
+  }
+
+  private static void initialize(Class<?> type) {
+    try {
+      Class.forName(type.getName(), true, type.getClassLoader());
+    } catch (ClassNotFoundException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
   /** Makes a server that is never started, and has neither a group nor a directory. */
   static void load() {
-    HostGuard.raise();
+    loadTransport();
     RaftProperties properties = new RaftProperties();
     RatisSettings.tcp(properties, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     try {
@@ -70,12 +100,8 @@ final class RatisClasses {
 
   /** What sends entries to other machines, which members of one JVM do without. */
   private static void loadAppender() {
-    try {
-      for (Class<?> part : GrpcLogAppender.class.getDeclaredClasses()) {
-        Class.forName(part.getName(), true, part.getClassLoader());
-      }
-    } catch (ClassNotFoundException impossible) {
-      throw new IllegalStateException(impossible);
+    for (Class<?> part : GrpcLogAppender.class.getDeclaredClasses()) {
+      initialize(part);
     }
     new GrpcServerMetrics("none").unregister();
     RetryPolicy.parse(RatisSettings.FOLLOWER_RETRY, "of the appender");

@@ -1,19 +1,19 @@
 package io.swarm4j.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.github.dockerjava.api.model.Info;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.model.GenericResource;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.Resources;
+import io.swarm4j.model.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
 
 /** What an engine says of its machine; asked for when it comes into reach. Thread-safe. */
 final class EngineDescription {
@@ -34,26 +34,30 @@ final class EngineDescription {
     latest = ask();
   }
 
+  /** Reads a tree: the library's class lacks generic resources, and is slow to set up. */
   private NodeDescription ask() {
-    Info info = engine.calls().infoCmd().exec();
+    EngineConnection.Answer answer = engine.get("/info", Map.of());
+    JsonNode info = answer.json();
+    if (answer.status() != 200) {
+      throw new UnavailableException(
+          "the engine at %s does not describe itself (status %d): %s"
+              .formatted(engine.address(), answer.status(), info.path("message").asText("")));
+    }
     return new NodeDescription(
-        Objects.requireNonNullElse(info.getName(), ""),
+        info.path("Name").asText(""),
         new Platform(
-            Objects.requireNonNullElse(info.getOsType(), "linux"),
-            HostFacts.architecture(Objects.requireNonNullElse(info.getArchitecture(), ""))),
+            info.path("OSType").asText("linux"),
+            HostFacts.architecture(info.path("Architecture").asText(""))),
         resources(info),
-        Objects.requireNonNullElse(info.getServerVersion(), ""),
-        labels(info.getLabels()),
-        plugins(info.getPlugins()));
+        info.path("ServerVersion").asText(""),
+        labels(info.path("Labels")),
+        plugins(info.path("Plugins")));
   }
 
-  private Resources resources(Info info) {
-    Resources plain =
-        Resources.of(
-            Objects.requireNonNullElse(info.getNCPU(), 0),
-            Objects.requireNonNullElse(info.getMemTotal(), 0L));
+  private static Resources resources(JsonNode info) {
+    Resources plain = Resources.of(info.path("NCPU").asInt(), info.path("MemTotal").asLong());
     List<GenericResource> generic = new ArrayList<>();
-    for (JsonNode each : engine.get("/info", Map.of()).json().path("GenericResources")) {
+    for (JsonNode each : info.path("GenericResources")) {
       JsonNode named = each.path("NamedResourceSpec");
       JsonNode discrete = each.path("DiscreteResourceSpec");
       if (named.isObject()) {
@@ -67,28 +71,22 @@ final class EngineDescription {
     return new Resources(plain.nanoCpus(), plain.memoryBytes(), generic);
   }
 
-  private static Map<String, String> labels(String @Nullable [] lines) {
+  private static Map<String, String> labels(JsonNode lines) {
     Map<String, String> labels = new TreeMap<>();
-    if (lines != null) {
-      for (String line : lines) {
-        int equals = line.indexOf('=');
-        labels.put(
-            equals < 0 ? line : line.substring(0, equals),
-            equals < 0 ? "" : line.substring(equals + 1));
-      }
+    for (JsonNode line : lines) {
+      String[] label = line.asText().split("=", 2);
+      labels.put(label[0], label.length == 1 ? "" : label[1]);
     }
     return labels;
   }
 
-  private static List<Plugin> plugins(@Nullable Map<String, List<String>> byType) {
+  private static List<Plugin> plugins(JsonNode byType) {
+    Set<String> types = new TreeSet<>();
+    byType.fieldNames().forEachRemaining(types::add);
     List<Plugin> plugins = new ArrayList<>();
-    new TreeMap<>(byType == null ? Map.of() : byType)
-        .forEach(
-            (type, names) -> {
-              if (names != null) {
-                names.forEach(name -> plugins.add(new Plugin(type, name)));
-              }
-            });
+    for (String type : types) {
+      byType.get(type).forEach(name -> plugins.add(new Plugin(type, name.asText())));
+    }
     return plugins;
   }
 }

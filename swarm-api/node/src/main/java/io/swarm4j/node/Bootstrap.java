@@ -59,7 +59,6 @@ record Bootstrap(NodeSettings settings, Authority authority, NodeCredentials cre
     Ids ids = new Ids(Chance.secure());
     NodeIdentity identity = new NodeIdentity(ids.node(), NodeRole.MANAGER, ids.cluster());
     KeyPair pair = CertificateAuthority.newKey();
-    byte[] request = CertificateAuthority.request(pair);
     X509Certificate root;
     Payload key;
     List<X509Certificate> chain;
@@ -67,8 +66,9 @@ record Bootstrap(NodeSettings settings, Authority authority, NodeCredentials cre
       CertificateAuthority own = CertificateAuthority.create(settings.time());
       root = own.root();
       key = new Payload(own.key().getEncoded());
-      chain = own.issue(request, identity, settings.cluster().certificateExpiry());
+      chain = own.certify(pair.getPublic(), identity, settings.cluster().certificateExpiry());
     } else {
+      byte[] request = CertificateAuthority.request(pair);
       chain =
           SwarmAuthority.ask(external, request, identity, settings.cluster().certificateExpiry());
       root = chain.get(chain.size() - 1);

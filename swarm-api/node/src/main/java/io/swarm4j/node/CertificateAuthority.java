@@ -187,13 +187,18 @@ final class CertificateAuthority {
    * @throws PermissionDeniedException if the request does not prove that the node owns the key
    */
   List<X509Certificate> issue(byte[] request, NodeIdentity identity, Duration life) {
+    return certify(requestedKey(request), identity, life);
+  }
+
+  /** The same for a key that was made here, and needs no proof. */
+  List<X509Certificate> certify(PublicKey nodeKey, NodeIdentity identity, Duration life) {
     Instant now = time.now();
     X509Certificate certificate =
         sign(
             root.getSubjectX500Principal(),
             key,
             new X500Principal(identity.subject()),
-            requestedKey(request),
+            nodeKey,
             now.minus(BACKDATED),
             now.plus(life),
             false);

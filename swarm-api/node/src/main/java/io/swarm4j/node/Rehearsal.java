@@ -1,6 +1,7 @@
 package io.swarm4j.node;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.raft.RaftLog;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;
@@ -37,19 +38,26 @@ final class Rehearsal {
     OVER.countDown();
   }
 
+  /** Ends it for a start in this role, and loads beside that start what it will need last. */
+  static Preloading alongside(NodeRole role, Time time) {
+    end();
+    return role == NodeRole.MANAGER
+        ? Preloading.begin(time, RaftLog::loadLibraries)
+        : Preloading.begin(time);
+  }
+
   private static void run(NodeSettings settings) {
     try {
       if (OVER.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        return;
-      }
-      RaftLog.load();
-      if (OVER.getCount() == 0) {
         return;
       }
       Bootstrap trial = Bootstrap.trial(settings);
       SslContext server = NodeTls.server(trial::credentials);
       SslContext client = NodeTls.client(trial::credentials, settings.time()).get();
       LOG.debug("ready for a first swarm, with {} and {}", server, client);
+      if (OVER.getCount() > 0) {
+        RaftLog.load(); // last, for its trial server takes seconds to close
+      }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | LinkageError unfit) {

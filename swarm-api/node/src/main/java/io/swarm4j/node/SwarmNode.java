@@ -92,6 +92,12 @@ public final class SwarmNode implements AutoCloseable {
     settings = told.with(directory.addresses(told.addresses()), told.cluster());
     DataPlanes.requireNoOther(settings, memory.address());
     OwnCredentials own = new OwnCredentials(directory, directory.credentials());
+    try (Preloading log = Rehearsal.alongside(own.credentials().identity().role(), time())) {
+      resume(own, memory);
+    }
+  }
+
+  private void resume(OwnCredentials own, Memory memory) {
     MemberNode resumed = new MemberNode(settings, directory, own, memory);
     begin(
         resumed,
@@ -156,7 +162,12 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     NodeSettings chosen = told.with(told.addresses().with(options), cluster);
     DataPlanes.requireAddress(chosen);
-    Rehearsal.end();
+    try (Preloading log = Rehearsal.alongside(NodeRole.MANAGER, time())) {
+      return found(chosen, options);
+    }
+  }
+
+  private NodeIdentity found(NodeSettings chosen, EntryOptions options) {
     Bootstrap bootstrap = Bootstrap.prepare(chosen);
     OwnCredentials own = new OwnCredentials(directory, bootstrap.credentials());
     Memory nobody = new Memory(chosen.hostname(), "", List.of());
@@ -259,6 +270,7 @@ public final class SwarmNode implements AutoCloseable {
   private NodeIdentity join(
       NodeSettings chosen, JoinToken token, List<HostPort> managers, @Nullable NodeRole role) {
     DataPlanes.requireAddress(chosen);
+    Rehearsal.end();
     Joining.Result joined = Joining.join(chosen, token, managers, role, this::waitFor);
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
@@ -512,7 +524,7 @@ public final class SwarmNode implements AutoCloseable {
   /**
    * The swarm as far as this node knows it by itself: on a manager the same as {@link #swarm()}, on
    * a worker its own tasks, with their logs and consoles, whether or not a manager is in reach. A
-   * worker changes nothing in the swarm.
+   * worker changes nothing in the swarm. A manager that knows of no leader is like a worker here.
    *
    * @throws UnavailableException if this node is in no swarm
    */

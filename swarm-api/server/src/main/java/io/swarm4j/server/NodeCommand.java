@@ -3,11 +3,14 @@ package io.swarm4j.server;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.HttpClasses;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.Preloading;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.store.seal.LockedException;
+import io.swarm4j.time.RealTime;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -164,32 +167,47 @@ public class NodeCommand implements Callable<Integer> {
     return line;
   }
 
+  /** What is done between the start of a node and its end. */
+  interface WhileRunning {
+    void accept(SwarmNode node, EndSignal signal) throws Exception;
+  }
+
   @Override
   public Integer call() throws Exception {
+    run(
+        (node, signal) -> {
+          out.println("Ctrl-C stops this node; it remains a member.");
+          signal.await();
+          drain(node);
+        });
+    return 0;
+  }
+
+  /** Starts the node that the options describe, and closes it after {@code work}. */
+  void run(WhileRunning work) throws Exception {
     monitor.check();
     if (engine != null) {
       EngineApi.check(engine);
     }
+    Preloading http = Preloading.begin(new RealTime(), HttpClasses::load);
     SwarmNode started = recovery.start(builder(), out);
     if (started == null) {
-      return 0;
+      return;
     }
     try (EndSignal signal = new EndSignal();
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
       signal.interruptBy(() -> {}); // from now on it ends in good order
+      http.await();
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         metrics.begin();
-        out.println("Ctrl-C stops this node; it remains a member.");
-        signal.await();
-        drain(node);
+        work.accept(node, signal);
       }
     }
-    return 0;
   }
 
   private SwarmNodeBuilder builder() {

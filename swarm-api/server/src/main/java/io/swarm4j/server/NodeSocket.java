@@ -62,9 +62,14 @@ final class NodeSocket {
    * @throws SwarmException with what the node says if it refuses
    */
   String ask(String method, String path) {
+    return ask(socket, method, "/swarm4j/" + path);
+  }
+
+  /** The same for any socket, with an absolute path. */
+  static String ask(Path socket, String method, String path) {
     String request =
         method
-            + " /swarm4j/"
+            + " "
             + path
             + " HTTP/1.1\r\nHost: localhost\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
     String answer;

@@ -40,6 +40,7 @@ final class Settings implements IParameterPreprocessor {
   private final Supplier<?> command;
   private final Set<String> typedOnly;
   private final Map<String, String> environment;
+  private @Nullable CommandLine trial;
 
   /**
    * Settings of a command.
@@ -220,8 +221,9 @@ final class Settings implements IParameterPreprocessor {
     if (setting.option().arity().max() == 0 && !Set.of("true", "false").contains(setting.value())) {
       return "'" + setting.name() + "' is true or false, not '" + setting.value() + "'";
     }
-    CommandLine trial = new CommandLine(command.get());
-    trial.setExpandAtFiles(false).getCommandSpec().preprocessor((args, spec, arg, info) -> false);
+    if (trial == null) {
+      trial = new CommandLine(command.get()).setExpandAtFiles(false);
+    }
     try {
       trial.parseArgs(setting.arguments().toArray(String[]::new));
       return null;
