@@ -4,7 +4,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The folder that holds the examples' files, wherever the program was started. */
-final class ExamplesHome {
+public final class ExamplesHome {
   /** Set by the script {@code examples/run}. */
   private static final String PROPERTY = "examples.home";
 
@@ -16,7 +16,7 @@ final class ExamplesHome {
   }
 
   /** A file or folder that comes with the examples. */
-  static Path file(String name) {
+  public static Path file(String name) {
     String given = System.getProperty(PROPERTY);
     Path home =
         Path.of(given != null ? given : Files.isDirectory(Path.of("stacks")) ? "" : "examples");

@@ -22,13 +22,15 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class TestBed implements AutoCloseable {
   private final String id;
   private final Subnet addresses;
-  private final List<String> sockets;
+  private final List<Host> hosts;
   private final Map<String, EngineAddress> engines = new ConcurrentHashMap<>();
 
-  private TestBed(String id, Subnet addresses, List<String> sockets) {
+  private record Host(String address, String engine, String namespace) {}
+
+  private TestBed(String id, Subnet addresses, List<Host> hosts) {
     this.id = id;
     this.addresses = addresses;
-    this.sockets = List.copyOf(sockets);
+    this.hosts = List.copyOf(hosts);
   }
 
   /**
@@ -40,17 +42,17 @@ public final class TestBed implements AutoCloseable {
     String owner = Long.toString(ProcessHandle.current().pid());
     String id = "";
     Subnet addresses = Subnet.parse("10.164.0.0/16");
-    List<String> sockets = new ArrayList<>();
+    List<Host> made = new ArrayList<>();
     for (String line : run("up", "--hosts", Integer.toString(hosts), "--owner", owner)) {
       String[] words = line.split("\t");
       if (words[0].equals("bed")) {
         id = words[1];
         addresses = Subnet.parse(words[2]);
       } else {
-        sockets.add("unix://" + words[3]);
+        made.add(new Host(words[2], "unix://" + words[3], words[4]));
       }
     }
-    return new TestBed(id, addresses, sockets);
+    return new TestBed(id, addresses, made);
   }
 
   /** Addresses of this program that containers reach. */
@@ -60,12 +62,22 @@ public final class TestBed implements AutoCloseable {
 
   /** Address of one of the engines. */
   public String engine(int host) {
-    return sockets.get(host);
+    return hosts.get(host).engine();
+  }
+
+  /** Where the others reach one of the hosts. */
+  public String address(int host) {
+    return hosts.get(host).address();
+  }
+
+  /** The words that run a program in the network of one of the hosts. */
+  public List<String> on(int host, String program) {
+    return List.of("nsenter", "--net=" + hosts.get(host).namespace(), program);
   }
 
   /** Runs the docker command line on one of the engines; what it printed, without blanks around. */
   public String docker(int host, String... words) {
-    List<String> command = new ArrayList<>(List.of("docker", "-H", sockets.get(host)));
+    List<String> command = new ArrayList<>(List.of("docker", "-H", engine(host)));
     command.addAll(List.of(words));
     return execute(command).strip();
   }
@@ -78,7 +90,7 @@ public final class TestBed implements AutoCloseable {
             .engine(
                 engines.computeIfAbsent(
                     node.name(),
-                    name -> EngineAddress.of(sockets.get(next.getAndIncrement() % sockets.size()))))
+                    name -> EngineAddress.of(engine(next.getAndIncrement() % hosts.size()))))
             .build();
   }
 

@@ -24,6 +24,7 @@ enum Benchmark {
   HEALTH(HealthBench::run),
   DNS(DnsBench::run, Program.DNSPERF),
   API(ApiBench::run),
+  METRICS(MetricsBench::run),
   KERNEL(KernelBench::run, Program.NFT, Program.WRK, Program.IPERF, Program.NGINX),
   UPDATE(UpdateBench::run),
   MOVE(MoveBench::run),
@@ -32,6 +33,7 @@ enum Benchmark {
   SIM_CASE(SimBench::testCase),
   SIM_DAY(SimBench::day),
   SIM_LARGE(SimBench::large),
+  NODE(NodeBench::run),
   DOCKER(DockerBench::run);
 
   private final Function<Extent, List<Measurement>> run;
@@ -49,7 +51,11 @@ enum Benchmark {
 
   /** Whether it runs only when it is named, since it takes long, or makes more than files. */
   boolean isOnRequest() {
-    return this == DOCKER || this == FAILOVER || this == SESSIONS || this == LOSS_DRAIN;
+    return this == DOCKER
+        || this == NODE
+        || this == FAILOVER
+        || this == SESSIONS
+        || this == LOSS_DRAIN;
   }
 
   /** What it needs and this machine does not have. */
@@ -59,9 +65,12 @@ enum Benchmark {
         .filter(each -> !each.isInstalled())
         .map(Program::toString)
         .forEach(missing::add);
-    if ((this == KERNEL || this == DOCKER)
+    if ((this == KERNEL || this == NODE || this == DOCKER)
         && !Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) {
       missing.add("Linux and root");
+    }
+    if (this == NODE && NodeBench.archive().isEmpty()) {
+      missing.add("the archive that ./mvnw package makes");
     }
     return missing;
   }

@@ -17,13 +17,7 @@ final class CreateBench {
     int samples = extent.samples();
     double[] medians = new double[samples];
     double[] tails = new double[samples];
-    try (Swarm swarm =
-        Swarm.builder()
-            .name("bench")
-            .managers(1)
-            .workers(2)
-            .image("idle", task -> task.awaitStop())
-            .start()) {
+    try (Swarm swarm = swarm()) {
       measure(swarm, extent.of(WARM_UP, 1));
       for (int i = 0; i < samples; i++) {
         double[] each = measure(swarm, extent.of(CREATES, 3));
@@ -36,7 +30,17 @@ final class CreateBench {
         new Measurement("create: to RUNNING, p99", "ms", tails, false, 50, ""));
   }
 
-  private static double[] measure(Swarm swarm, int count) {
+  static Swarm swarm() {
+    return Swarm.builder()
+        .name("bench")
+        .managers(1)
+        .workers(2)
+        .image("idle", task -> task.awaitStop())
+        .start();
+  }
+
+  /** Milliseconds of each of some creations, the shortest first. */
+  static double[] measure(Swarm swarm, int count) {
     double[] each = new double[count];
     for (int i = 0; i < count; i++) {
       long begin = System.nanoTime();

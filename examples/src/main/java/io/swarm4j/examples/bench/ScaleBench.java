@@ -26,14 +26,7 @@ final class ScaleBench {
     int tasks = extent.of(TASKS, 100);
     int warmUp = extent.of(WARM_UP, 1);
     double[] rates = new double[samples];
-    try (Swarm swarm =
-        Swarm.builder()
-            .name("bench")
-            .managers(1)
-            .workers(extent.of(NODES, 10))
-            .network(false)
-            .runtime((node, time, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
-            .start()) {
+    try (Swarm swarm = swarm(extent.of(NODES, 10))) {
       for (int i = -warmUp; i < samples; i++) {
         double seconds = measure(swarm, "web" + (i + warmUp), tasks);
         if (i >= 0) {
@@ -46,7 +39,18 @@ final class ScaleBench {
             "scale: 10k replicas, 1k nodes", "tasks/s", rates, true, 10_000, "78-601 tasks/s"));
   }
 
-  private static double measure(Swarm swarm, String service, int tasks) {
+  static Swarm swarm(int nodes) {
+    return Swarm.builder()
+        .name("bench")
+        .managers(1)
+        .workers(nodes)
+        .network(false)
+        .runtime((node, time, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
+        .start();
+  }
+
+  /** Seconds until all tasks of a new service run; it is removed again. */
+  static double measure(Swarm swarm, String service, int tasks) {
     CountDownLatch waiting = new CountDownLatch(tasks);
     AutoCloseable watch =
         swarm.watch(

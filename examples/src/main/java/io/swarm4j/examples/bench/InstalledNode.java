@@ -1,0 +1,90 @@
+package io.swarm4j.examples.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A node that {@code bin/swarm4j} runs from a configuration file, as on a server.
+ *
+ * @param seconds from the command until {@code /readyz} said so
+ * @param cpuSeconds processor time of all threads until then
+ */
+record InstalledNode(Process process, Path log, double seconds, double cpuSeconds)
+    implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration POLL = Duration.ofMillis(10);
+  private static final String QUESTION =
+      "GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+
+  /**
+   * Starts a node, and waits until it is ready.
+   *
+   * @param program the words that run {@code bin/swarm4j}
+   * @param home the node's own folder, whose name it takes
+   */
+  static InstalledNode start(List<String> program, Path home, String... settings)
+      throws IOException {
+    Path socket = Files.createDirectories(home).resolve("sock");
+    Path log = home.resolve("log");
+    List<String> lines = new ArrayList<>(List.of(settings));
+    lines.add("name = " + home.getFileName());
+    lines.add("data = " + home.resolve("data"));
+    lines.add("engine = " + socket);
+    lines.add("monitor = 127.0.0.1:0");
+    List<String> command = new ArrayList<>(program);
+    command.addAll(List.of("node", "--config=" + Files.write(home.resolve("conf"), lines)));
+    long begun = System.nanoTime();
+    Process process =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    while (!isReady(socket)) {
+      if (!process.isAlive() || System.nanoTime() - begun > PATIENCE.toNanos()) {
+        process.destroyForcibly();
+        throw new IOException("the node in " + home + " is not ready:\n" + Files.readString(log));
+      }
+      LockSupport.parkNanos(POLL.toNanos());
+    }
+    double seconds = (System.nanoTime() - begun) / 1e9;
+    Duration cpu = process.info().totalCpuDuration().orElseThrow();
+    return new InstalledNode(process, log, seconds, cpu.toMillis() / 1e3);
+  }
+
+  private static boolean isReady(Path socket) {
+    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      channel.write(ByteBuffer.wrap(QUESTION.getBytes(UTF_8)));
+      byte[] answer = Channels.newInputStream(channel).readAllBytes();
+      return new String(answer, UTF_8).startsWith("HTTP/1.1 200");
+    } catch (IOException notListening) {
+      return false;
+    }
+  }
+
+  /** The setting by which a "worker" or "manager" joins the swarm that this node has begun. */
+  String join(String role) throws IOException {
+    Matcher told =
+        Pattern.compile("to add a " + role + ":.* --join (\\S+ \\S+)")
+            .matcher(Files.readString(log));
+    if (!told.find()) {
+      throw new IOException(log + " does not tell how a " + role + " joins");
+    }
+    return "join = " + told.group(1);
+  }
+
+  @Override
+  public void close() {
+    process.destroy();
+    process.onExit().join();
+  }
+}

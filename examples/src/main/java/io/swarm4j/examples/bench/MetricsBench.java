@@ -1,0 +1,135 @@
+package io.swarm4j.examples.bench;
+
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.MonitorApi;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.micrometer.SwarmMetrics;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.ServiceSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+import java.util.stream.DoubleStream;
+
+/** What metrics cost: the same work of one swarm with and without them, in turns, and a scrape. */
+final class MetricsBench {
+  private static final double MOST_SLOWDOWN = 1.03;
+
+  /** Many short turns for a sample, so that a slow moment of the machine hits both sides. */
+  private static final int TURNS = 10;
+
+  private static final int SERVICES = 500;
+  private static final int TASKS = 10_000;
+  private static final int NODES = 1_000;
+  private static final int WRITES = 50;
+  private static final int SCRAPES = 50;
+
+  private MetricsBench() {}
+
+  static List<Measurement> run(Extent extent) {
+    List<Measurement> all = new ArrayList<>();
+    int writes = extent.of(WRITES, 2);
+    try (Swarm swarm = CreateBench.swarm()) {
+      all.add(
+          slowdown("create", swarm, extent, () -> CreateBench.measure(swarm, writes)[writes / 2]));
+    }
+    try (BenchFolder folder = BenchFolder.make();
+        Swarm swarm =
+            Swarm.builder().name("bench").managers(3).dataDirectory(folder.path()).start()) {
+      all.add(slowdown("commit", swarm, extent, () -> commit(swarm, writes)));
+    }
+    try (Swarm swarm = ScaleBench.swarm(extent.of(NODES, 10))) {
+      int tasks = extent.of(TASKS, 100);
+      all.add(slowdown("scale", swarm, extent, () -> ScaleBench.measure(swarm, "web", tasks)));
+      all.addAll(scrapes(swarm, extent));
+    }
+    return all;
+  }
+
+  /**
+   * How much longer some work takes with metrics.
+   *
+   * @param work returns its time, in any unit
+   */
+  private static Measurement slowdown(
+      String name, Swarm swarm, Extent extent, DoubleSupplier work) {
+    double[] ratios = samples(extent, () -> ratio(swarm, work, extent.of(TURNS, 1)));
+    return new Measurement(
+        "metrics: time of " + name, "of that without", ratios, false, MOST_SLOWDOWN, "");
+  }
+
+  private static double ratio(Swarm swarm, DoubleSupplier work, int turns) {
+    double with = 0;
+    double without = 0;
+    for (int i = 0; i < turns; i++) {
+      without += work.getAsDouble();
+      try (SwarmMetrics metrics = new SwarmMetrics(swarm)) {
+        metrics.bindTo(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+        with += work.getAsDouble();
+      }
+    }
+    return with / without;
+  }
+
+  /** After two that warm up. */
+  private static double[] samples(Extent extent, DoubleSupplier sample) {
+    return DoubleStream.generate(sample).skip(extent.of(2, 0)).limit(extent.samples()).toArray();
+  }
+
+  private static double commit(Swarm swarm, int writes) {
+    long begin = System.nanoTime();
+    for (int i = 0; i < writes; i++) {
+      swarm.configs().create(new ConfigSpec("c", Map.of(), new Payload(new byte[256]), false));
+      swarm.configs().remove("c");
+    }
+    return (System.nanoTime() - begin) / 1e9;
+  }
+
+  private static List<Measurement> scrapes(Swarm swarm, Extent extent) {
+    int services = extent.of(SERVICES, 5);
+    for (int i = 0; i < services; i++) {
+      swarm.services().create(ServiceSpec.of("service-" + i, "sim").withReplicas(TASKS / SERVICES));
+    }
+    swarm.services().await("service-" + (services - 1), Duration.ofMinutes(1));
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (SwarmMetrics metrics = new SwarmMetrics(swarm);
+        MonitorApi api =
+            MonitorApi.start(NodeSeat.embedded(swarm, "m1"), any, null, registry::scrape)) {
+      metrics.bindTo(registry);
+      URI page = URI.create("http://127.0.0.1:" + api.address().getPort() + "/metrics");
+      String name = "metrics: scrape, 500 services, 10k tasks";
+      double[] times = samples(extent, () -> milliseconds(page, extent.of(SCRAPES, 1)));
+      return List.of(
+          new Measurement(name, "ms", times, false, 20, ""),
+          new Measurement(name, "kB", samples(extent, () -> read(page) / 1e3), false, 1_000, ""));
+    }
+  }
+
+  private static double milliseconds(URI page, int scrapes) {
+    long begin = System.nanoTime();
+    for (int i = 0; i < scrapes; i++) {
+      read(page);
+    }
+    return (System.nanoTime() - begin) / 1e6 / scrapes;
+  }
+
+  private static int read(URI page) {
+    try (InputStream answer = page.toURL().openStream()) {
+      return answer.readAllBytes().length;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

@@ -1,0 +1,124 @@
+package io.swarm4j.examples.bench;
+
+import io.swarm4j.examples.ExamplesHome;
+import io.swarm4j.examples.TestBed;
+import io.swarm4j.server.TemporaryFolder;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * How soon a node is ready that was installed from the archive and prepared. The nodes run on a
+ * host of a test bed, whose ports are all free.
+ */
+final class NodeBench {
+  private static final double GOAL_SECONDS = 1;
+  private static final String PROCESSES = "runtime = process";
+  private static final String INIT = "init = true";
+
+  private final Map<String, List<InstalledNode>> starts = new LinkedHashMap<>();
+  private final List<String> program;
+  private final Path folder;
+
+  private NodeBench(List<String> program, Path folder) {
+    this.program = program;
+    this.folder = folder;
+  }
+
+  /** The archive that was built last. */
+  static Optional<File> archive() {
+    Path target = ExamplesHome.file("../swarm-api/server/target");
+    return Stream.of(target, target.resolve("quick"))
+        .map(each -> each.toFile().listFiles())
+        .filter(Objects::nonNull)
+        .flatMap(Stream::of)
+        .filter(file -> file.getName().matches(".*(?<!-image)\\.tar\\.gz"))
+        .max(Comparator.comparing(File::lastModified));
+  }
+
+  static List<Measurement> run(Extent extent) {
+    try (TemporaryFolder folder = TemporaryFolder.create();
+        TestBed bed = TestBed.up(1)) {
+      NodeBench bench = new NodeBench(bed.on(0, install(folder.path())), folder.path());
+      for (int i = 0; i < extent.samples(); i++) {
+        bench.alone(i, bed);
+      }
+      bench.withOthers(extent.samples());
+      return bench.figures();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private static String install(Path folder) {
+    String archive = archive().orElseThrow().toString();
+    String program = folder.resolve("bin/swarm4j").toString();
+    TestBed.execute(List.of("tar", "-xzf", archive, "-C" + folder, "--strip-components=1"));
+    TestBed.execute(List.of(program, "prepare"));
+    return program;
+  }
+
+  private void alone(int sample, TestBed bed) throws IOException {
+    measure("new swarm", "p" + sample, PROCESSES, listen(1), INIT);
+    measure("only manager, restart", "p" + sample, PROCESSES, listen(1));
+    measure(
+        "new swarm, containers",
+        "c" + sample,
+        "docker-host = " + bed.engine(0),
+        "data-plane = kernel",
+        "advertise = " + bed.address(0),
+        INIT);
+  }
+
+  private void withOthers(int samples) throws IOException {
+    try (InstalledNode first = start("m1", PROCESSES, listen(1), INIT);
+        InstalledNode second = start("m2", PROCESSES, listen(2), first.join("manager"))) {
+      start("m3", PROCESSES, listen(3), first.join("manager")).close();
+      start("w1", PROCESSES, listen(4), first.join("worker")).close();
+      for (int i = 0; i < samples; i++) {
+        measure("one of 3 managers, restart", "m3", PROCESSES, listen(3));
+      }
+      try (InstalledNode third = start("m3", PROCESSES, listen(3))) {
+        for (int i = 0; i < samples; i++) {
+          measure("worker, restart", "w1", PROCESSES, listen(4));
+        }
+      }
+    }
+  }
+
+  private static String listen(int node) {
+    return "listen = 127.0.0.1:" + (2377 + 10 * node);
+  }
+
+  private InstalledNode start(String name, String... settings) throws IOException {
+    return InstalledNode.start(program, folder.resolve(name), settings);
+  }
+
+  private void measure(String figure, String name, String... settings) throws IOException {
+    try (InstalledNode node = start(name, settings)) {
+      starts.computeIfAbsent("node: " + figure, none -> new ArrayList<>()).add(node);
+    }
+  }
+
+  private List<Measurement> figures() {
+    List<Measurement> all = new ArrayList<>();
+    starts.forEach(
+        (name, nodes) -> {
+          double[] wall = nodes.stream().mapToDouble(InstalledNode::seconds).toArray();
+          double[] cpu = nodes.stream().mapToDouble(InstalledNode::cpuSeconds).toArray();
+          all.add(new Measurement(name, "s", wall, false, GOAL_SECONDS, ""));
+          // what two processors can do in that time
+          all.add(new Measurement(name, "CPU s", cpu, false, 2 * GOAL_SECONDS, ""));
+        });
+    return all;
+  }
+}
