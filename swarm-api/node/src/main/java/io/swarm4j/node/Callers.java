@@ -167,7 +167,8 @@ final class Callers implements ServerInterceptor {
   private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, Status why) {
     MethodDescriptor<Q, A> method = call.getMethodDescriptor();
     boolean repeated = LASTING.contains(method.getFullMethodName()); // for each task, each second
-    LOG.atLevel(repeated ? Level.DEBUG : Level.INFO)
+    boolean retried = why.getCode() == Status.Code.UNAVAILABLE; // until a manager leads
+    LOG.atLevel(repeated || retried ? Level.DEBUG : Level.INFO)
         .log(
             "call {} from {} refused: {}",
             method.getBareMethodName(),
