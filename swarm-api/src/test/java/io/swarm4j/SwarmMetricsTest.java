@@ -44,6 +44,7 @@ class SwarmMetricsTest {
   }
 
   private double value(String name, String... tags) {
+    sim.pass(Duration.ofMillis(50)); // meters follow in batches
     Meter meter = registry.get(name).tags(tags).meter();
     return meter.measure().iterator().next().getValue();
   }

@@ -233,6 +233,17 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
+   * Watches all committed changes in batches, for a listener that is in no hurry: it is not woken
+   * by each commit, and other watchers seldom wait for it.
+   *
+   * @param delay how long the first commit of a batch waits for further ones
+   * @see #watch(long, Predicate, ChangeFeed.Listener)
+   */
+  public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
+    return engine.watchInBatches(after, delay, listener);
+  }
+
+  /**
    * Watches what happens from now on.
    *
    * @param listener called in order on a thread of the swarm

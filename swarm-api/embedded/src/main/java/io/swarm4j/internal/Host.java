@@ -372,6 +372,11 @@ public abstract class Host implements AutoCloseable {
     return feed().watch(after, filter, watchLoop(), listener);
   }
 
+  /** The same for all changes, which pile up for a while. */
+  public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
+    return feed().follow(after, batch -> watchLoop().schedule(delay, batch), listener);
+  }
+
   /** Watches what happens from now on. */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
     return watch(

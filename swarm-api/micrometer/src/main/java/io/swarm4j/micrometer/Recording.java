@@ -12,6 +12,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * state, so that it costs the same however many tasks there are.
  */
 final class Recording implements ChangeFeed.Listener, AutoCloseable {
+  /** Far less than between two scrapes, and than the swarm keeps changes for its watchers. */
+  private static final Duration DELAY = Duration.ofMillis(50);
+
   private final Swarm swarm;
   private final Meters meters;
   private final TaskMeters tasks;
@@ -56,7 +60,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     tasks.reset();
     view.tasks().forEach(task -> move(null, task));
     state.set(view);
-    watch = swarm.watch(view.revision(), change -> true, this);
+    watch = swarm.watchInBatches(view.revision(), DELAY, this);
   }
 
   @Override
