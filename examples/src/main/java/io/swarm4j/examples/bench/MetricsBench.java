@@ -6,6 +6,8 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.MonitorApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.micrometer.SwarmMetrics;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
@@ -22,12 +24,15 @@ import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.stream.DoubleStream;
 
-/** What metrics cost: the same work of one swarm with and without them, in turns, and a scrape. */
+/**
+ * What metrics and history cost: the same work of one swarm with and without them, in turns, and a
+ * scrape.
+ */
 final class MetricsBench {
   private static final double MOST_SLOWDOWN = 1.03;
 
   /** Many short turns for a sample, so that a slow moment of the machine hits both sides. */
-  private static final int TURNS = 10;
+  private static final int TURNS = 11;
 
   private static final int SERVICES = 500;
   private static final int TASKS = 10_000;
@@ -58,7 +63,7 @@ final class MetricsBench {
   }
 
   /**
-   * How much longer some work takes with metrics.
+   * How much longer some work takes with metrics and history.
    *
    * @param work returns its time, in any unit
    */
@@ -66,20 +71,39 @@ final class MetricsBench {
       String name, Swarm swarm, Extent extent, DoubleSupplier work) {
     double[] ratios = samples(extent, () -> ratio(swarm, work, extent.of(TURNS, 1)));
     return new Measurement(
-        "metrics: time of " + name, "of that without", ratios, false, MOST_SLOWDOWN, "");
+        "metrics: with history, time of " + name,
+        "of that without both",
+        ratios,
+        false,
+        MOST_SLOWDOWN,
+        "");
   }
 
+  /** The median of some turns, which a collection of garbage does not move. */
   private static double ratio(Swarm swarm, DoubleSupplier work, int turns) {
-    double with = 0;
-    double without = 0;
-    for (int i = 0; i < turns; i++) {
-      without += work.getAsDouble();
-      try (SwarmMetrics metrics = new SwarmMetrics(swarm)) {
-        metrics.bindTo(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-        with += work.getAsDouble();
-      }
+    return DoubleStream.generate(() -> turn(swarm, work))
+        .limit(turns)
+        .sorted()
+        .toArray()[turns / 2];
+  }
+
+  /** Without, twice with, and without again: neither side gains from a JVM that gets faster. */
+  private static double turn(Swarm swarm, DoubleSupplier work) {
+    keepHistory(swarm, Duration.ZERO);
+    double before = work.getAsDouble();
+    double with;
+    keepHistory(swarm, ClusterSpec.DEFAULT.historyAge());
+    try (SwarmMetrics metrics = new SwarmMetrics(swarm)) {
+      metrics.bindTo(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
+      with = work.getAsDouble() + work.getAsDouble();
     }
-    return with / without;
+    keepHistory(swarm, Duration.ZERO);
+    return with / (before + work.getAsDouble());
+  }
+
+  private static void keepHistory(Swarm swarm, Duration age) {
+    Cluster cluster = swarm.view().cluster();
+    swarm.update(cluster.meta().version(), cluster.spec().withHistoryAge(age));
   }
 
   /** After two that warm up. */

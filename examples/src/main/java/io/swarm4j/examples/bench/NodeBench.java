@@ -83,13 +83,14 @@ final class NodeBench {
     try (InstalledNode first = start("m1", PROCESSES, listen(1), INIT);
         InstalledNode second = start("m2", PROCESSES, listen(2), first.join("manager"))) {
       start("m3", PROCESSES, listen(3), first.join("manager")).close();
-      start("w1", PROCESSES, listen(4), first.join("worker")).close();
       for (int i = 0; i < samples; i++) {
         measure("one of 3 managers, restart", "m3", PROCESSES, listen(3));
       }
       try (InstalledNode third = start("m3", PROCESSES, listen(3))) {
         for (int i = 0; i < samples; i++) {
-          measure("worker, restart", "w1", PROCESSES, listen(4));
+          // Another one each time: managers slow a node down that registers again and again.
+          start("w" + i, PROCESSES, listen(4), first.join("worker")).close();
+          measure("worker, restart", "w" + i, PROCESSES, listen(4));
         }
       }
     }
