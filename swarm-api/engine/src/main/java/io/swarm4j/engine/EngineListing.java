@@ -2,14 +2,11 @@ package io.swarm4j.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.swarm4j.engine.http.Query;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -42,20 +39,9 @@ final class EngineListing {
 
   /** A limit counts what is left: it is for us, and means all but for it. */
   private static Request withoutIsTask(Request request, long limit) {
-    Map<String, List<String>> values = new TreeMap<>(request.query().values());
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
     filters.remove(IS_TASK);
-    values.put("filters", List.of(FilterJson.write(filters)));
-    if (limit > 0) {
-      values.remove("limit");
-      values.put("all", List.of("1"));
-    }
-    return new Request(
-        request.method(),
-        request.segments(),
-        request.isFolder(),
-        new Query(values),
-        request.headers(),
-        request.body());
+    Request rest = request.withParameter("filters", FilterJson.write(filters));
+    return limit > 0 ? rest.withParameter("limit", null).withParameter("all", "1") : rest;
   }
 }

@@ -3,7 +3,6 @@ package io.swarm4j.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.docker.KernelDocker;
-import io.swarm4j.engine.http.Query;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.model.Network;
@@ -14,7 +13,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * The networks of containers under the names that users gave them. Where the kernel carries the
@@ -52,15 +50,7 @@ final class NetworkNames {
       }
     }
     filters.put(NETWORK, names);
-    Map<String, List<String>> values = new TreeMap<>(request.query().values());
-    values.put("filters", List.of(FilterJson.write(filters)));
-    return new Request(
-        request.method(),
-        request.segments(),
-        request.isFolder(),
-        new Query(values),
-        request.headers(),
-        request.body());
+    return request.withParameter("filters", FilterJson.write(filters));
   }
 
   /** What the engine tells of a container, for clients. */

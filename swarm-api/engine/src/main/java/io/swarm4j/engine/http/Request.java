@@ -4,6 +4,7 @@ import io.netty.handler.codec.http.QueryStringEncoder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,13 @@ public record Request(
   public Request withoutFirstSegment() {
     return new Request(
         method, segments.subList(1, segments.size()), isFolder, query, headers, body);
+  }
+
+  /** The same request with another value of a parameter; null leaves the parameter out. */
+  public Request withParameter(String name, @Nullable String value) {
+    Map<String, List<String>> values = new TreeMap<>(query.values());
+    values.compute(name, (key, old) -> value == null ? null : List.of(value));
+    return new Request(method, segments, isFolder, new Query(values), headers, body);
   }
 
   /** Path and query in the form in which a request carries them. */
