@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.EndpointSpec;
@@ -15,6 +16,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.node.EntryOptions;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.store.View;
@@ -79,6 +81,28 @@ class ServersTest {
   }
 
   @Test
+  void overlaysUseThePortWithWhichTheSwarmBegan() {
+    try (SwarmNode one = server("one").runtime(HostRuntimes.on(HOSTS.host(0))).start();
+        SwarmNode two = server("two").runtime(HostRuntimes.on(HOSTS.host(1))).start()) {
+      one.init(EntryOptions.DEFAULT, one.initialSettings().withDataPathPort(5789));
+      two.join(one.joinToken(NodeRole.WORKER), one.address());
+      assertThat(one.swarm().await(ServersTest::isReady, LONG)).isTrue();
+      one.swarm().networks().create(NetworkSpecBuilder.builder().name("back").build());
+      ServiceSpec web = web("web").withEndpoint(EndpointSpec.publish(PortSpec.ingress(5000, 80)));
+      one.swarm().services().create(web.withReplicas(2));
+      assertThat(one.swarm().services().await("web", LONG).isConverged()).isTrue();
+
+      answersEverywhere("web-1", "web-2");
+      assertThat(HOSTS.host(1).shell("ip -d link show type vxlan")).contains("dstport 5789");
+      Cluster cluster = one.swarm().view().cluster();
+      assertThatThrownBy(
+              () ->
+                  one.swarm().update(cluster.meta().version(), cluster.spec().withDataPathPort(0)))
+          .hasMessageContaining("5789, with which the swarm began");
+    }
+  }
+
+  @Test
   @Feature("B03")
   void aContainerThatAClientOfAWorkerMakesIsOnAnAttachableNetworkForAsLongAsItIsThere() {
     try (SwarmNode one = server("one").runtime(HostRuntimes.on(HOSTS.host(0))).start();
@@ -104,8 +128,9 @@ class ServersTest {
       DockerCli docker = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
 
       String call = "for i in $(seq 300); do curl -fs http://web/ && exit; sleep 0.1; done; exit 1";
-      assertThat(docker.run("run", "--rm", "--network", "back", BASE, "sh", "-c", call).ok())
-          .startsWith("web-1");
+      var called = docker.run("run", "--rm", "--network", "back", BASE, "sh", "-c", call);
+      assertThat(called.ok()).startsWith("web-1");
+      assertThat(called.err()).doesNotContain("WARNING");
       docker
           .run(
               ("run -d --name guest --network back --ip 10.0.19.77 " + BASE + " sleep 1000")

@@ -64,7 +64,7 @@ class SwarmEntryTest {
     SwarmNode node = node("m1");
     Requests requests = serve(node);
     for (CompatibilityDocTest.Row row : CompatibilityDocTest.rows("InitRequest")) {
-      if (row.verdict().matches("(refused|fixed).*")) {
+      if (row.verdict().startsWith("refused")) {
         var answer = requests.post("/swarm/init", row.body());
         assertThat(answer.status()).as(row + answer.message()).isEqualTo(400);
         assertThat(answer.message()).contains(row.field());

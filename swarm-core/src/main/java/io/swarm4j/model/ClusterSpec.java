@@ -30,6 +30,8 @@ import java.util.Map;
  * @param historyAge how long the swarm remembers what has happened to services, tasks and nodes; by
  *     default 7 days, zero for no history
  * @param historyBytes how large that history may become; by default 8 MB
+ * @param dataPathPort UDP port on which the kernel's data plane carries overlays between nodes,
+ *     1024 to 49151; 0 for {@link #DEFAULT_DATA_PATH_PORT}. It is fixed when the swarm begins
  */
 @RecordBuilder
 public record ClusterSpec(
@@ -49,8 +51,12 @@ public record ClusterSpec(
     @SinceLevel(2) List<Quota> quotas,
     boolean rebalance,
     Duration historyAge,
-    long historyBytes)
+    long historyBytes,
+    @SinceLevel(2) int dataPathPort)
     implements ClusterSpecBuilder.With {
+
+  /** The port that is registered for VXLAN. */
+  public static final int DEFAULT_DATA_PATH_PORT = 4789;
 
   private static final String ONLY_NAME = "default";
   private static final Duration USUAL_HISTORY = Duration.ofDays(7);
@@ -136,6 +142,7 @@ public record ClusterSpec(
         List.of(),
         false,
         USUAL_HISTORY,
+        0,
         0);
   }
 
@@ -148,6 +155,7 @@ public record ClusterSpec(
     replicaLimit = replicaLimit == 0 ? USUAL_REPLICA_LIMIT : replicaLimit;
     historyAge = Copies.or(historyAge, USUAL_HISTORY);
     historyBytes = historyBytes == 0 ? USUAL_HISTORY_BYTES : historyBytes;
+    dataPathPort = dataPathPort == DEFAULT_DATA_PATH_PORT ? 0 : dataPathPort; // for older nodes
     Check check = Check.of("ClusterSpec");
     check
         .that(name.equals(ONLY_NAME), "name", name, ONLY_NAME)
@@ -171,6 +179,11 @@ public record ClusterSpec(
             "certificateExpiry",
             certificateExpiry,
             "at least 1h0m0s")
+        .that(
+            dataPathPort == 0 || (dataPathPort >= 1024 && dataPathPort <= 49_151),
+            "dataPathPort",
+            dataPathPort,
+            "1024 to 49151")
         .that(stormLimit >= 0 && stormLimit <= 1, "stormLimit", stormLimit, "0 (no limit) to 1")
         .that(
             !addressPools.isEmpty(),
@@ -186,5 +199,10 @@ public record ClusterSpec(
           "from " + pool.prefix() + " to 30");
     }
     check.unique(quotas, quota -> quota.label() + "=" + quota.value(), "quotas").orThrow();
+  }
+
+  /** The port of overlays, with the default filled in. */
+  public int effectiveDataPathPort() {
+    return dataPathPort == 0 ? DEFAULT_DATA_PATH_PORT : dataPathPort;
   }
 }

@@ -27,6 +27,7 @@ import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.history.HistoryApi;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
@@ -308,6 +309,13 @@ public abstract class Host implements AutoCloseable {
             throw ConflictException.outOfSequence(
                 "cluster", present.spec().name(), version, present.meta().version());
           }
+          Check.of("ClusterSpec")
+              .that(
+                  spec.dataPathPort() == present.spec().dataPathPort(),
+                  "dataPathPort",
+                  spec.effectiveDataPathPort(),
+                  present.spec().effectiveDataPathPort() + ", with which the swarm began")
+              .orThrow();
           Cluster next =
               change.apply(spec.equals(present.spec()) ? present : locked(present.withSpec(spec)));
           return next.equals(present) ? present : tx.put(next);

@@ -64,9 +64,10 @@ final class Excerpts {
     throw new IllegalArgumentException("no data plane needs " + object.id());
   }
 
-  /** The swarm with what encrypts its overlays, if a node is on such a one. */
+  /** The swarm with the port of its overlays, and what encrypts them if a node is on such a one. */
   static Cluster cluster(Cluster cluster, boolean encrypted) {
-    return new Cluster(cluster.id(), Meta.NEW, ClusterSpec.DEFAULT)
+    ClusterSpec spec = ClusterSpec.DEFAULT.withDataPathPort(cluster.spec().dataPathPort());
+    return new Cluster(cluster.id(), Meta.NEW, spec)
         .withOverlayKeys(encrypted ? cluster.overlayKeys() : List.of())
         .withFeatureLevel(cluster.featureLevel());
   }

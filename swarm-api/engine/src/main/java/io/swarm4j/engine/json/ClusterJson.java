@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code ClusterInfo} and {@code SwarmSpec} of the Engine API. */
 public final class ClusterJson {
-  static final int DATA_PATH_PORT = 4789;
   private static final String ELECTION = "ElectionTick";
   private static final String HEARTBEAT = "HeartbeatTick";
   private static final String KEPT = "KeepOldSnapshots";
@@ -145,7 +144,8 @@ public final class ClusterJson {
     node.put("RootRotationInProgress", authority != null && authority.rotation() != null);
     ArrayNode pools = node.putArray("DefaultAddrPool");
     spec.addressPools().forEach(pool -> pools.add(pool.toString()));
-    return node.put("SubnetSize", spec.subnetPrefix()).put("DataPathPort", DATA_PATH_PORT);
+    return node.put("SubnetSize", spec.subnetPrefix())
+        .put("DataPathPort", spec.effectiveDataPathPort());
   }
 
   private static ObjectNode spec(ClusterSpec spec) {

@@ -70,7 +70,6 @@ public final class EntryJson {
    */
   public static ClusterSpec settings(Fields fields, ClusterSpec usual) {
     fields.refuse("ForceNewCluster", "to recover a swarm, start its manager with that option");
-    fields.fixed("DataPathPort", ClusterJson.DATA_PATH_PORT);
     ClusterJson.Wanted wanted =
         fields.object(
             "Spec", spec -> ClusterJson.read(spec, usual), new ClusterJson.Wanted(usual, null));
@@ -87,6 +86,10 @@ public final class EntryJson {
       throw Json.refuse("SubnetSize", Integer.toString(prefix), "a prefix length of at most 30");
     }
     ClusterSpec settings = wanted.spec().withAutoLock(autoLock);
+    int port = fields.integer("DataPathPort");
+    if (port != 0) {
+      settings = settings.withDataPathPort(port);
+    }
     if (!pools.isEmpty()) {
       settings = settings.withAddressPools(pools.stream().map(Subnet::parse).toList());
     }

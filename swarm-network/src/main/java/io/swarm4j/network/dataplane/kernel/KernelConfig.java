@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param tasksHere IPv4 addresses of the tasks that run on this node
  * @param tasks the tasks of this node that reach services by virtual addresses
  * @param keys from which the encryption of overlays is derived, the newest last
+ * @param port UDP port of overlays; 0 for the one that the plane was built with
  */
 public record KernelConfig(
     long revision,
@@ -26,7 +27,8 @@ public record KernelConfig(
     List<PublishedPort> published,
     Set<Ip> tasksHere,
     List<LocalTask> tasks,
-    List<OverlayKey> keys) {
+    List<OverlayKey> keys,
+    int port) {
 
   /** Copies all. */
   public KernelConfig {
@@ -35,6 +37,17 @@ public record KernelConfig(
     tasksHere = Set.copyOf(tasksHere);
     tasks = List.copyOf(tasks);
     keys = List.copyOf(keys);
+  }
+
+  /** With the port that the plane was built with. */
+  public KernelConfig(
+      long revision,
+      List<Overlay> overlays,
+      List<PublishedPort> published,
+      Set<Ip> tasksHere,
+      List<LocalTask> tasks,
+      List<OverlayKey> keys) {
+    this(revision, overlays, published, tasksHere, tasks, keys, 0);
   }
 
   /** Without any encryption. */
@@ -62,17 +75,18 @@ public record KernelConfig(
                 .filter(task -> !other.tasksHere.contains(task))
                 .collect(Collectors.toUnmodifiableSet()),
         tasks,
-        keys);
+        keys,
+        port);
   }
 
   /** The same with other published ports. */
   KernelConfig withPublished(List<PublishedPort> ports) {
-    return new KernelConfig(revision, overlays, ports, tasksHere, tasks, keys);
+    return new KernelConfig(revision, overlays, ports, tasksHere, tasks, keys, port);
   }
 
   /** The same with other tasks. */
   KernelConfig withTasks(List<LocalTask> others) {
-    return new KernelConfig(revision, overlays, published, tasksHere, others, keys);
+    return new KernelConfig(revision, overlays, published, tasksHere, others, keys, port);
   }
 
   /** A node without anything to do. */

@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkSpec;
@@ -85,7 +86,7 @@ public final class KernelPlane implements AutoCloseable {
     KernelConfig config = withoutHeld(wanted, present);
     boolean wasCertain = certain;
     certain = false;
-    if (present != null && wasCertain) {
+    if (present != null && wasCertain && present.port() == config.port()) {
       kernel.change(present, config);
     } else {
       kernel.replace(config);
@@ -308,7 +309,7 @@ public final class KernelPlane implements AutoCloseable {
     private final Ip node;
     private final Loop loop;
     private NetworkNamespace namespace = NetworkNamespace.OWN;
-    private int port = 4789;
+    private int port = ClusterSpec.DEFAULT_DATA_PATH_PORT;
     private CommandRunner commands = new ProcessCommands(PATIENCE);
 
     private Builder(Ip node, Loop loop) {
@@ -325,7 +326,10 @@ public final class KernelPlane implements AutoCloseable {
       return this;
     }
 
-    /** The port of VXLAN, 1024 to 49151; by default 4789. The same on all nodes. */
+    /**
+     * The port of VXLAN where the swarm names none, 1024 to 49151; by default 4789. The same on all
+     * nodes.
+     */
     public Builder dataPathPort(int port) {
       Check.of("KernelPlane")
           .that(port >= LOWEST_PORT && port <= HIGHEST_PORT, "dataPathPort", port, "1024 to 49151")

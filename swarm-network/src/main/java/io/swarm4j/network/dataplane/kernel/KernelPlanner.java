@@ -80,7 +80,8 @@ final class KernelPlanner {
         shares.published(),
         overlays.here(),
         tasks(state, namespaces),
-        keys);
+        keys,
+        state.cluster().spec().dataPathPort());
   }
 
   /** Published ports that are not open since there is no such interface. */

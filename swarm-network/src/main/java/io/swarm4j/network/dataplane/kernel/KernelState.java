@@ -29,7 +29,7 @@ final class KernelState {
 
   private final NetworkNamespace namespace;
   private final Ip node;
-  private final int port;
+  private final int defaultPort;
   private final CommandRunner commands;
   private final NftChanges session;
   private final Ipsec ipsec;
@@ -37,10 +37,10 @@ final class KernelState {
   /** For tasks whose services have changed: the next change spares the start of a process. */
   private final Map<String, NftChanges> taskSessions = new TreeMap<>();
 
-  KernelState(NetworkNamespace namespace, Ip node, int port, CommandRunner commands) {
+  KernelState(NetworkNamespace namespace, Ip node, int defaultPort, CommandRunner commands) {
     this.namespace = namespace;
     this.node = node;
-    this.port = port;
+    this.defaultPort = defaultPort;
     this.commands = commands;
     this.session = commands.nft(namespace);
     this.ipsec = new Ipsec(namespace, commands);
@@ -48,8 +48,8 @@ final class KernelState {
 
   /** Puts a configuration in the place of whatever there is of ours. */
   void replace(KernelConfig config) {
-    ipsec.replace(encryption(config), EncryptionTable.of(config, port));
-    replaceDevices(config.overlays());
+    ipsec.replace(encryption(config), EncryptionTable.of(config, port(config)));
+    replaceDevices(config.overlays(), port(config));
     ip(strays(config).stream().map(Stray::cure).toList());
     nft(namespace, NatTable.ofHost(config).create(true));
     NatTable ipv6 = NatTable.ofHostIpv6(config);
@@ -64,7 +64,11 @@ final class KernelState {
   }
 
   private Encryption encryption(KernelConfig config) {
-    return Encryption.of(node, port, config);
+    return Encryption.of(node, port(config), config);
+  }
+
+  private int port(KernelConfig config) {
+    return config.port() == 0 ? defaultPort : config.port();
   }
 
   /** Why this host can not encrypt overlays; empty if it can. */
@@ -119,11 +123,11 @@ final class KernelState {
   void change(KernelConfig before, KernelConfig after) {
     Encryption last = encryption(before);
     Encryption next = encryption(after);
-    EncryptionTable table = EncryptionTable.of(before, port);
-    EncryptionTable nextTable = EncryptionTable.of(after, port);
+    EncryptionTable table = EncryptionTable.of(before, port(before));
+    EncryptionTable nextTable = EncryptionTable.of(after, port(after));
     ipsec.begin(last, next, table, nextTable);
     // First nobody is sent to who has gone, and last the ways to who has come are taken into use.
-    changeDevices(before.overlays(), after.overlays());
+    changeDevices(before.overlays(), after.overlays(), port(after));
     List<String> changes =
         NatTable.ofHost(before.without(after)).changesTo(NatTable.ofHost(after.without(before)));
     if (!changes.isEmpty()) {
@@ -203,7 +207,7 @@ final class KernelState {
     commands.run(where.command("nft", "-f", "-"), String.join("\n", changes) + "\n");
   }
 
-  private void replaceDevices(List<Overlay> overlays) {
+  private void replaceDevices(List<Overlay> overlays, int port) {
     Map<String, Link> present = links(namespace).ours();
     List<String> ip = new ArrayList<>();
     Set<String> fresh = new HashSet<>();
@@ -214,10 +218,13 @@ final class KernelState {
       } else if (!OverlayDevices.isPlaced(bridge, overlay)) {
         ip.addAll(OverlayDevices.move(overlay));
       }
-      if (bridge == null || present.remove(overlay.vxlan()) == null) {
+      if (bridge == null
+          || !present.containsKey(overlay.vxlan())
+          || !usesPort(overlay.vxlan(), port)) {
         ip.addAll(OverlayDevices.createVxlan(overlay, node, port, overlay.mtu(mtu())));
         fresh.add(overlay.vxlan());
       } else {
+        present.remove(overlay.vxlan());
         ip.addAll(OverlayDevices.join(overlay));
       }
     }
@@ -231,7 +238,13 @@ final class KernelState {
     }
   }
 
-  private void changeDevices(List<Overlay> before, List<Overlay> after) {
+  /** An earlier swarm may have left the device, with a port of its own. */
+  private boolean usesPort(String vxlan, int port) {
+    return lines("ip", "-d", "link", "show", "dev", vxlan).stream()
+        .anyMatch(words -> after(words, "dstport", "").equals(Integer.toString(port)));
+  }
+
+  private void changeDevices(List<Overlay> before, List<Overlay> after, int port) {
     Map<Integer, Overlay> old = byVni(before);
     for (Overlay overlay : after) {
       Overlay known = old.get(overlay.vni());
@@ -415,7 +428,7 @@ final class KernelState {
     }
     present.keySet().forEach(name -> found.add(new Difference("device " + name, "", "up")));
     strays(config).forEach(stray -> found.add(stray.difference()));
-    found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port)));
+    found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
     compare("nftables of the host", namespace, NatTable.ofHost(config), found);
     compare("nftables of the host for IPv6", namespace, NatTable.ofHostIpv6(config), found);
     for (LocalTask task : config.tasks()) {

@@ -123,6 +123,30 @@ class KernelPlaneTest {
   }
 
   @Test
+  void devicesThatAreLeftWithAnotherPortAreMadeAnew() throws Exception {
+    for (int host = 0; host < 2; host++) {
+      KernelConfig usual = config(2, host, List.of(A, B));
+      apply(
+          host,
+          new KernelConfig(
+              2,
+              usual.overlays(),
+              usual.published(),
+              usual.tasksHere(),
+              usual.tasks(),
+              List.of(),
+              5789));
+    }
+
+    assertThat(
+            new ProcessCommands(Duration.ofSeconds(PATIENT))
+                .run(hosts.namespace("h1").command("ip", "-d", "link", "show", "s4jx4097"), ""))
+        .contains("dstport 5789");
+    assertThat(hosts.get("a", B, 80)).isEqualTo("b");
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
   @Feature({"H01", "H02", "K09", "K11", "K18"})
   void tasksAreReachedAcrossHosts() throws Exception {
     serve(2, A, B);
