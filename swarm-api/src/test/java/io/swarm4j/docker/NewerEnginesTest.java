@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -15,6 +16,8 @@ import io.swarm4j.engine.http.Response;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.MountBuilder;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.TestTask;
@@ -30,6 +33,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +66,12 @@ class NewerEnginesTest {
       } catch (IOException malformed) {
         throw new UncheckedIOException(malformed);
       }
+    }
+    if (told.containsKey(path)
+        && told.get(path).findValue("Subpath") != null
+        && version(request.segments().get(0).substring(1)) < 45) {
+      String text = "{\"message\":\"VolumeOptions.Subpath needs API v1.45 or newer\"}";
+      return CompletableFuture.completedFuture(json(400, text));
     }
     Response response =
         switch (path) {
@@ -99,22 +109,79 @@ class NewerEnginesTest {
   @ParameterizedTest
   @CsvSource({"1.51, 1.24", "1.52, 1.44"})
   @Feature("U02")
-  void containersGetTheAddressThatOtherNodesSendTo(String newest, String oldest) throws Exception {
-    Path socket = dir.resolve("engine.sock");
+  void containersGetTheAddressThatOtherNodesSendToOnEachNetwork(String newest, String oldest)
+      throws Exception {
     Ip address = Ip.parse("10.7.0.5");
+    Ip second = Ip.parse("10.8.0.6");
     ContainerNetworking overlay =
         task ->
             new Attachments(
                 "over",
                 List.of(
                     new NetworkEndpoint(
-                        "over", address, null, List.of(), KernelPlane.linkAddress(address))),
+                        "over", address, null, List.of(), KernelPlane.linkAddress(address)),
+                    new NetworkEndpoint(
+                        "back", second, null, List.of(), KernelPlane.linkAddress(second))),
                 List.of(),
                 Map.of(),
                 List.of());
     HealthCheck health =
         new HealthCheck(
             new HealthCheck.Probe.Shell("true"), null, null, 0, null, Duration.ofSeconds(1));
+
+    JsonNode created = create(ContainerSpec.of("app").withHealth(health), overlay, newest, oldest);
+
+    assertThat(created.at("/MacAddress").asText()).isEqualTo("02:42:0a:07:00:05");
+    assertThat(created.at("/NetworkingConfig/EndpointsConfig/over/IPAMConfig/IPv4Address"))
+        .hasToString("\"10.7.0.5\"");
+    assertThat(created.at("/NetworkingConfig/EndpointsConfig").findValuesAsText("MacAddress"))
+        .containsExactly("02:42:0a:07:00:05", "02:42:0a:08:00:06");
+    assertThat(created.at("/Healthcheck/StartInterval").asLong()).isEqualTo(1_000_000_000);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1.51, 1.24", "1.52, 1.44"})
+  void aPartOfAVolumeIsAskedForInAVersionThatHasIt(String newest, String oldest) throws Exception {
+    ContainerSpec spec =
+        ContainerSpec.of("app").withMounts(List.of(Mount.volume("data", "/data").withSubpath("a")));
+
+    JsonNode created = create(spec, task -> Attachments.on("bridge"), newest, oldest);
+
+    assertThat(created.at("/HostConfig/Mounts/0/VolumeOptions/Subpath").asText()).isEqualTo("a");
+  }
+
+  @Test
+  void optionsOfBindsAndOfTmpfsReachTheEngine() throws Exception {
+    Mount bind = Mount.bind("/srv", "/srv").withOptions(List.of("NonRecursive"));
+    Mount tmpfs =
+        MountBuilder.builder()
+            .type(Mount.MountType.TMPFS)
+            .target("/run")
+            .options(List.of("exec"))
+            .build();
+    ContainerSpec spec = ContainerSpec.of("app").withMounts(List.of(bind, tmpfs));
+
+    JsonNode created = create(spec, task -> Attachments.on("bridge"), "1.51", "1.24");
+
+    assertThat(created.at("/HostConfig/Mounts/0/BindOptions/NonRecursive").asBoolean()).isTrue();
+    assertThat(created.at("/HostConfig/Mounts/1/TmpfsOptions/Options")).hasToString("[[\"exec\"]]");
+  }
+
+  @Test
+  void anEngineThatWouldMountTheWholeVolumeGetsNoContainer() {
+    ContainerSpec spec =
+        ContainerSpec.of("app").withMounts(List.of(Mount.volume("data", "/data").withSubpath("a")));
+
+    assertThatThrownBy(() -> create(spec, task -> Attachments.on("bridge"), "1.41", "1.12"))
+        .hasMessageContaining("mount /data: a subpath needs Docker Engine 26 or newer");
+    assertThat(told).isEmpty();
+  }
+
+  /** What the engine is told of a task's container. */
+  private JsonNode create(
+      ContainerSpec spec, ContainerNetworking networking, String newest, String oldest)
+      throws Exception {
+    Path socket = dir.resolve("engine.sock");
     RealTime time = new RealTime();
     try (HttpServer engine =
             HttpServer.start(
@@ -127,20 +194,16 @@ class NewerEnginesTest {
         DockerRuntime runtime =
             DockerRuntime.builder(time, "newer")
                 .engine(EngineAddress.of("unix://" + socket))
-                .networking(overlay)
+                .networking(networking)
                 .build()) {
       assertThat(engine.addresses()).hasSize(1);
       runtime
-          .create(TestTask.of(ContainerSpec.of("app").withHealth(health)).context())
+          .create(TestTask.of(spec).context())
           .prepare()
           .toCompletableFuture()
           .get(30, TimeUnit.SECONDS);
-      JsonNode created = told.get("/containers/create");
-      assertThat(created.at("/MacAddress").asText()).isEqualTo("02:42:0a:07:00:05");
-      assertThat(created.at("/NetworkingConfig/EndpointsConfig/over/IPAMConfig/IPv4Address"))
-          .hasToString("\"10.7.0.5\"");
-      assertThat(created.at("/Healthcheck/StartInterval").asLong()).isEqualTo(1_000_000_000);
       runtime.detach();
+      return told.get("/containers/create");
     }
   }
 }

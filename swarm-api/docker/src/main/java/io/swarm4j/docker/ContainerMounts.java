@@ -2,6 +2,8 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.api.model.BindOptions;
 import com.github.dockerjava.api.model.BindPropagation;
+import com.github.dockerjava.api.model.DockerObject;
+import com.github.dockerjava.api.model.DockerObjectAccessor;
 import com.github.dockerjava.api.model.Driver;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.TmpfsOptions;
@@ -18,6 +20,28 @@ import java.util.Map;
 /** Mounts in the engine's terms. A missing source of a bind is the engine's to refuse. */
 final class ContainerMounts {
   private ContainerMounts() {}
+
+  /** Fails a task that would see or be allowed too much, because its engine ignores an option. */
+  static void requireKnown(List<Mount> mounts, EngineConnection engine) {
+    for (Mount mount : mounts) {
+      if (mount.options().contains("ReadOnlyForceRecursive") && !engine.speaks(1, 44)) {
+        throw tooOld(mount, "ReadOnlyForceRecursive", 25);
+      }
+      if (mount.subpath() != null && !engine.speaks(1, 45)) {
+        throw tooOld(mount, "a subpath", 26);
+      }
+      if (mount.type() == Mount.MountType.TMPFS
+          && !mount.options().isEmpty()
+          && !engine.speaks(1, 46)) {
+        throw tooOld(mount, "an option of tmpfs", 27);
+      }
+    }
+  }
+
+  private static TaskFailure tooOld(Mount mount, String option, int release) {
+    return failed(
+        "mount %s: %s needs Docker Engine %d or newer".formatted(mount.target(), option, release));
+  }
 
   /** The spec's mounts, then the files. */
   static List<com.github.dockerjava.api.model.Mount> of(
@@ -60,7 +84,7 @@ final class ContainerMounts {
     if (mount.propagation() != null) {
       options.withPropagation(propagation(mount.propagation()));
     }
-    mount.options().forEach(option -> options.getRawValues().put(option, true));
+    mount.options().forEach(option -> add(options, option, true));
     return result.withBindOptions(options);
   }
 
@@ -72,7 +96,7 @@ final class ContainerMounts {
     if (!mount.options().isEmpty()) {
       List<List<String>> words =
           mount.options().stream().map(option -> List.of(option.split("=", 2))).toList();
-      options.getRawValues().put("Options", words);
+      add(options, "Options", words);
     }
     return options;
   }
@@ -101,12 +125,18 @@ final class ContainerMounts {
               .withOptions(mount.driverOptions()));
     }
     if (mount.subpath() != null) {
-      options.getRawValues().put("Subpath", mount.subpath());
+      add(options, "Subpath", mount.subpath());
     }
     return result
         .withType(MountType.VOLUME)
         .withSource(mount.source() == null ? "" : mount.source())
         .withVolumeOptions(options);
+  }
+
+  /** Sets a field that the library does not know. */
+  @SuppressWarnings("deprecation") // it has no other way
+  private static void add(DockerObject options, String field, Object value) {
+    DockerObjectAccessor.overrideRawValue(options, field, value);
   }
 
   private static TaskFailure failed(String text) {

@@ -46,7 +46,7 @@ record ContainerPlan(
     return context.service().task().container();
   }
 
-  /** Fills in all that the engine is to know. */
+  /** Fills in all that the engine is to know but the places on networks. */
   CreateContainerCmd applyTo(CreateContainerCmd command) {
     ContainerSpec spec = spec();
     command
@@ -80,12 +80,8 @@ record ContainerPlan(
     }
     if (!networks.endpoints().isEmpty()) {
       NetworkEndpoint first = networks.endpoints().get(0);
-      command.withIpv4Address(first.address().toString()).withAliases(first.aliases());
-      if (first.ipv6() != null) {
-        command.withIpv6Address(first.ipv6().toString());
-      }
       if (first.linkAddress() != null) {
-        command.withMacAddress(first.linkAddress());
+        command.withMacAddress(first.linkAddress()); // where older engines look for it
       }
     }
     return command;

@@ -1,10 +1,16 @@
 package io.swarm4j.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.PullImageCmd;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.core.DefaultDockerClientConfig;
 import com.github.dockerjava.core.DockerClientConfig;
 import com.github.dockerjava.core.DockerClientImpl;
@@ -16,6 +22,7 @@ import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.URLEncoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -29,7 +36,10 @@ import org.slf4j.LoggerFactory;
  */
 final class EngineConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
-  private static final RemoteApiVersion NEWEST = RemoteApiVersion.create(1, 44);
+
+  /** The first that has all options of mounts: an engine refuses them in older requests. */
+  private static final RemoteApiVersion NEWEST = RemoteApiVersion.create(1, 46);
+
   private static final RemoteApiVersion OLDEST = RemoteApiVersion.create(1, 40);
 
   /**
@@ -218,6 +228,40 @@ final class EngineConnection implements AutoCloseable {
   /** The creation of a container, to which all else is to be added. */
   CreateContainerCmd create(String image) {
     return calls.createContainerCmd(UNPARSED).withImage(image);
+  }
+
+  /**
+   * Creates a container on several networks, which the library cannot.
+   *
+   * @param networks the container's place on each, by name; only one before version 1.44
+   * @return its id
+   * @throws DockerException if the engine refuses
+   */
+  String create(CreateContainerCmd command, Map<String, ContainerNetwork> networks) {
+    ObjectMapper mapper = config.getObjectMapper();
+    ObjectNode body = mapper.valueToTree(command);
+    body.putObject("NetworkingConfig").set("EndpointsConfig", mapper.valueToTree(networks));
+    Request request =
+        Request.builder()
+            .method(Request.Method.POST)
+            .path(
+                "/"
+                    + version()
+                    + "/containers/create?name="
+                    + URLEncoder.encode(command.getName(), UTF_8))
+            .putHeader("Content-Type", "application/json")
+            .bodyBytes(body.toString().getBytes(UTF_8))
+            .build();
+    try (Response response = http.execute(request)) {
+      String answer = new String(response.getBody().readAllBytes(), UTF_8);
+      return switch (response.getStatusCode()) {
+        case 200, 201 -> JSON.readValue(answer, ObjectNode.class).required("Id").asText();
+        case 409 -> throw new ConflictException(answer);
+        default -> throw new DockerException(answer, response.getStatusCode());
+      };
+    } catch (IOException broken) {
+      throw new UncheckedIOException(broken);
+    }
   }
 
   @Override

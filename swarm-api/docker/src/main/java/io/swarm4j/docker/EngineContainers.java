@@ -22,6 +22,7 @@ import io.swarm4j.network.dns.ResolvConf;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,15 +67,22 @@ final class EngineContainers {
 
   /** Creates a task's container, or finds the one that an unanswered attempt has created. */
   String create(TaskContext task) {
+    ContainerMounts.requireKnown(task.service().task().container().mounts(), engine);
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
     Attachments networks = ofNode == null ? networking.attach(task) : Attachments.on(ofNode.name());
     Map<String, Path> mounts = files.write(task, resolver(task, networks));
     ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts);
     String image = task.service().task().container().image();
     CreateContainerCmd command = plan.applyTo(engine.create(image));
+    // Newer engines take all networks at once, and ignore link-layer addresses that come later.
+    int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
+    Map<String, ContainerNetwork> places = new LinkedHashMap<>();
+    networks.endpoints().stream()
+        .limit(atOnce)
+        .forEach(each -> places.put(each.network(), place(each)));
     String id;
     try {
-      id = create(command, task);
+      id = create(command, places, task);
     } catch (RuntimeException failure) {
       if (EngineFailures.isOutage(failure)) {
         throw failure;
@@ -83,7 +91,7 @@ final class EngineContainers {
       throw EngineFailures.startFailed(failure);
     }
     try {
-      networks.endpoints().stream().skip(1).forEach(endpoint -> connect(id, endpoint));
+      networks.endpoints().stream().skip(atOnce).forEach(endpoint -> connect(id, endpoint));
     } catch (RuntimeException failure) {
       if (!EngineFailures.isOutage(failure)) {
         files.delete(task.task().id());
@@ -113,9 +121,10 @@ final class EngineContainers {
     }
   }
 
-  private String create(CreateContainerCmd command, TaskContext task) {
+  private String create(
+      CreateContainerCmd command, Map<String, ContainerNetwork> places, TaskContext task) {
     try {
-      return command.exec().getId();
+      return engine.create(command, places);
     } catch (ConflictException taken) {
       InspectContainerResponse holder = inspect(ContainerNames.of(task));
       Map<String, String> labels =
@@ -126,25 +135,28 @@ final class EngineContainers {
         throw taken;
       }
       remove(holder.getId());
-      return command.exec().getId();
+      return engine.create(command, places);
     }
   }
 
-  private void connect(String id, NetworkEndpoint endpoint) {
+  private static ContainerNetwork place(NetworkEndpoint endpoint) {
     var ipam = new ContainerNetwork.Ipam().withIpv4Address(endpoint.address().toString());
     if (endpoint.ipv6() != null) {
       ipam.withIpv6Address(endpoint.ipv6().toString());
     }
+    return new ContainerNetwork()
+        .withIpamConfig(ipam)
+        .withAliases(endpoint.aliases())
+        .withMacAddress(endpoint.linkAddress());
+  }
+
+  private void connect(String id, NetworkEndpoint endpoint) {
     engine
         .calls()
         .connectToNetworkCmd()
         .withContainerId(id)
         .withNetworkId(endpoint.network())
-        .withContainerNetwork(
-            new ContainerNetwork()
-                .withIpamConfig(ipam)
-                .withAliases(endpoint.aliases())
-                .withMacAddress(endpoint.linkAddress()))
+        .withContainerNetwork(place(endpoint))
         .exec();
   }
 

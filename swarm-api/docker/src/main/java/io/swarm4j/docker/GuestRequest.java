@@ -74,6 +74,9 @@ final class GuestRequest {
     if (endpoint.ipv6() != null) {
       addresses.put("IPv6Address", endpoint.ipv6().toString());
     }
+    if (endpoint.linkAddress() != null) {
+      config.put("MacAddress", endpoint.linkAddress());
+    }
     return config;
   }
 }

@@ -74,6 +74,9 @@ final class GuestRoutes {
       Swarm swarm = access.local();
       nameById(body, place.networks());
       byte[] known = translate(swarm, awaitAddresses(swarm, service), body);
+      if (call.version().isAtLeast(1, 44) && engine.newestHeard().isAtLeast(1, 44)) {
+        known = withLinkAddressOnce(known);
+      }
       answer = engine.answer(new Call(with(call.request(), known), call.version(), Map.of()));
     } catch (RuntimeException failed) {
       seat.detach(service);
@@ -120,6 +123,15 @@ final class GuestRoutes {
         .toCompletableFuture()
         .join();
     return out.toByteArray();
+  }
+
+  /** Where each network has a link-layer address, an engine warns of one for the container. */
+  private static byte[] withLinkAddressOnce(byte[] request) {
+    ObjectNode body = Json.object(request);
+    if (body.path("NetworkingConfig").findValues("MacAddress").contains(body.path("MacAddress"))) {
+      body.remove("MacAddress");
+    }
+    return Json.bytes(body);
   }
 
   /** The networks that a request names beside those that every engine has. */
