@@ -572,7 +572,9 @@ class DockerRuntimeTest {
             docker + " save " + image + " | tar -C " + saved + " -x",
             "sed -i 's/\"architecture\":\"amd64\"/\"architecture\":\"arm64\"/' "
                 + saved
-                + "/*.json",
+                + "/$(grep -oP '\"Config\":\"\\K[^\"]+' "
+                + saved
+                + "/manifest.json)",
             docker + " rmi " + image,
             "tar -C " + saved + " -c . | " + docker + " load"));
   }

@@ -41,6 +41,7 @@ class SwarmModeDifferenceTest {
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);
 
+  private static final String NETWORK_MODE = "container HostConfig.NetworkMode";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Times, and what follows from the machine. */
@@ -131,9 +132,13 @@ class SwarmModeDifferenceTest {
       CompletableFuture<List<String>> own = steps(swarm4j);
 
       assertThat(own.join()).containsExactlyElementsOf(theirs.join());
+      Set<String> expected = documented();
+      if ("bridge".equals(swarmMode.details().join().get(NETWORK_MODE))) {
+        expected.remove(NETWORK_MODE); // newer engines use that name, too
+      }
       assertThat(differing(swarmMode.details().join(), swarm4j.details().join()))
           .as("fields that differ, and those that docs/docker.md tells of")
-          .isEqualTo(documented());
+          .isEqualTo(expected);
     }
   }
 
