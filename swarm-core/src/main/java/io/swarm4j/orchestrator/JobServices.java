@@ -67,8 +67,11 @@ final class JobServices {
     for (JobRun old : status.active()) {
       noticed = JobWrites.end(tx, noticed, old, JobRun.State.CANCELLED, "the spec has changed");
     }
+    boolean keepsEnded = service.spec().mode() instanceof ServiceMode.ReplicatedJob; // as in Docker
     for (Task task : tx.tasksOf(service.id())) {
-      TaskWrites.remove(tx, task, "belongs to an earlier run");
+      if (!keepsEnded || !task.state().isTerminal()) {
+        TaskWrites.remove(tx, task, "belongs to an earlier run");
+      }
     }
     return JobWrites.start(tx, noticed, null, Map.of());
   }

@@ -227,6 +227,7 @@ public final class ServiceWrites {
     }
     if (status == null) { // there was nothing to replace, or nobody has looked yet
       return tx.tasksOf(service.id()).stream()
+          .filter(task -> !service.spec().mode().isJob() || !task.state().isTerminal())
           .noneMatch(task -> task.isDesiredAlive() && OutdatedTasks.isOutdated(tx, service, task));
     }
     return status.state() != State.UPDATING && status.state() != State.PAUSED;

@@ -226,7 +226,7 @@ class JobTest {
   }
 
   @Test
-  void aChangedSpecBeginsAnewAndLeavesNothingOfTheEarlierRun() {
+  void aChangedSpecBeginsAnewAndKeepsOnlyEndedTasksOfTheEarlierRun() {
     ServiceId id = swarm.create(job(3, 3));
     end(id, 0);
 
@@ -235,7 +235,32 @@ class JobTest {
 
     assertThat(states(id)).containsExactly(JobRun.State.RUNNING, JobRun.State.CANCELLED);
     assertThat(swarm.view().service(id).job().iteration()).isEqualTo(2);
-    assertThat(swarm.view().tasksOf(id)).hasSize(3).allMatch(task -> task.iteration() == 2);
+    assertThat(swarm.running(id)).hasSize(3).allMatch(task -> task.iteration() == 2);
+    assertThat(swarm.view().tasksOf(id))
+        .filteredOn(task -> task.iteration() == 1)
+        .extracting(Task::state)
+        .containsExactly(TaskState.COMPLETE);
+  }
+
+  @Test
+  void tasksOfEarlierSpecsAreForgottenWithTheirRuns() {
+    ServiceId id =
+        swarm.create(
+            job(new ServiceMode.ReplicatedJob(1, 1), JobPolicy.builder().keepRuns(2).build()));
+
+    for (int run = 0; run < 3; run++) {
+      end(id, 0);
+      swarm.update(
+          id, spec -> spec.withTask(spec.task().withForceUpdate(spec.task().forceUpdate() + 1)));
+      swarm.pass(Duration.ofSeconds(30));
+    }
+
+    assertThat(swarm.view().tasksOf(id))
+        .extracting(Task::iteration)
+        .containsExactlyInAnyOrder(3, 4);
+    assertThat(swarm.view().service(id).previousSpec().task().forceUpdate())
+        .as("what a rollback returns to")
+        .isEqualTo(2);
   }
 
   @Test

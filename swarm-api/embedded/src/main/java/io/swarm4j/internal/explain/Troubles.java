@@ -58,6 +58,9 @@ public final class Troubles {
 
   private void slot(SlotKey slot, Duration steady) {
     List<Task> tasks = view.tasksIn(service.id(), slot);
+    if (service.spec().mode().isJob() && service.spec().effectiveJob().runsAtOnce()) {
+      tasks.removeIf(task -> task.specVersion() != service.specVersion()); // of earlier runs
+    }
     tasks.sort(Comparator.comparingLong(Task::generation));
     boolean proven = false;
     Task failed = null;
