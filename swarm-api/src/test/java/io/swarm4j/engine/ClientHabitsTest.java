@@ -364,4 +364,26 @@ class ClientHabitsTest {
       assertThat(fixture.swarm.services().await(id, Duration.ofSeconds(60)).isConverged()).isTrue();
     }
   }
+
+  @Test
+  void aTaskCanBeDisconnectedOnceItIsToldToEnd() {
+    Duration limit = Duration.ofSeconds(60);
+    fixture.post("/networks/create", "{\"Name\":\"back\",\"Driver\":\"overlay\"}");
+    fixture
+        .swarm
+        .services()
+        .create(ServiceSpec.of("web", "app").withConstraint("node.hostname==m1"));
+    assertThat(fixture.swarm.services().await("web", limit).isConverged()).isTrue();
+    String container = "{\"Container\":" + fixture.get("/containers/json").json().at("/0/Id") + "}";
+    assertThat(fixture.post("/networks/back/disconnect", container).status()).isEqualTo(501);
+
+    fixture.swarm.services().update("web", spec -> spec.withTask(spec.task().withForceUpdate(1)));
+    assertThat(
+            fixture.swarm.await(
+                view -> view.tasks().stream().anyMatch(task -> !task.isDesiredAlive()), limit))
+        .isTrue();
+
+    assertThat(fixture.post("/networks/back/disconnect", container).status()).isEqualTo(200);
+    assertThat(fixture.post("/networks/nosuch/disconnect", container).status()).isEqualTo(404);
+  }
 }

@@ -58,6 +58,49 @@ class SwarmEntryTest {
     return new Requests(api.hosts().get(0));
   }
 
+  @Test
+  void aForcedInitOfAnOnlyManagerKeepsItsSwarmAndItsLock() {
+    SwarmNode node = node("m1");
+    Requests requests = serve(node);
+    var begun =
+        requests.post(
+            "/swarm/init",
+            """
+   {"ForceNewCluster": true, "AutoLockManagers": true, "SubnetSize": 26}
+   """);
+    ClusterSpec before = node.swarm().view().cluster().spec();
+
+    var forced =
+        requests.post(
+            "/swarm/init",
+            """
+   {"ForceNewCluster": true, "AdvertiseAddr": "127.0.0.1", "SubnetSize": 24,
+    "Spec": {"Orchestration": {"TaskHistoryRetentionLimit": 2}, "EncryptionConfig": {}}}
+   """);
+
+    assertThat(forced.json()).isEqualTo(begun.json());
+    assertThat(node.swarm().view().cluster().spec()).isEqualTo(before.withTaskHistoryLimit(2));
+  }
+
+  @Test
+  void aForcedInitThatNeedsARecoverySaysHowToBeginOne() {
+    SwarmNode node = node("m1");
+    Requests requests = serve(node);
+    node.init();
+
+    var moved =
+        requests.post("/swarm/init", "{\"ForceNewCluster\":true,\"AdvertiseAddr\":\"127.0.0.2\"}");
+    node("m2").join(node.joinToken(NodeRole.MANAGER), node.address());
+    var notAlone = requests.post("/swarm/init", "{\"ForceNewCluster\":true}");
+
+    assertThat(List.of(moved, notAlone))
+        .allSatisfy(
+            answer -> {
+              assertThat(answer.status()).isEqualTo(400);
+              assertThat(answer.message()).contains("start it with --force-new-cluster");
+            });
+  }
+
   /** Every field of what {@code swarm init} may send: stored, or refused by name. */
   @Test
   void everyFieldOfInitIsStoredOrRefusedByName() throws Exception {

@@ -17,6 +17,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.network.NetworkLookup;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -40,6 +41,7 @@ final class NetworkRoutes {
         .later("GET", "/networks", this::list)
         .later("POST", "/networks/create", this::create)
         .later("POST", "/networks/prune", this::prune)
+        .post("/networks/{id}/disconnect", this::disconnect)
         .get("/networks/{id}", this::inspect)
         .later("DELETE", "/networks/{id}", this::remove);
   }
@@ -155,6 +157,24 @@ final class NetworkRoutes {
         .networks()
         .removeAsync(find(swarm, call.variable("id")).id().toString())
         .thenApply(removed -> Answers.noContent());
+  }
+
+  /** Clients empty a network before they remove it; a task that is told to end leaves by itself. */
+  private Response disconnect(Call call) {
+    String reference = call.body().text("Container", "");
+    TaskContainers containers = TaskContainers.of(access);
+    boolean leaves =
+        containers.here().stream()
+            .filter(task -> !task.isDesiredAlive())
+            .anyMatch(
+                task ->
+                    reference.equals(containers.name(task))
+                        || reference.equals(TaskContainers.id(task)));
+    if (!leaves) {
+      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access.engine() != null));
+    }
+    find(access.member(), call.variable("id")); // or says that there is none
+    return Answers.done();
   }
 
   private static Network find(Swarm swarm, String reference) {

@@ -8,8 +8,10 @@ import io.swarm4j.engine.json.EntryJson;
 import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ClusterSpecBuilder;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.node.EntryOptions;
@@ -77,11 +79,49 @@ final class SwarmRoutes {
   private Response init(Call call) {
     Fields body = call.body();
     EntryOptions options = EntryJson.read(body);
+    if (body.flag("ForceNewCluster")
+        && access.seat().isManager()
+        && access.seat().standing() == NodeSeat.Standing.ACTIVE) {
+      return continueAlone(body, options);
+    }
     ClusterSpec settings = EntryJson.settings(body, access.seat().initialSettings());
     body.end();
     String node = access.seat().init(options, settings);
     awaitReady();
     return Answers.json(Json.text(node));
+  }
+
+  /** An only manager has no others to remove: it keeps its swarm and takes the new settings. */
+  private Response continueAlone(Fields body, EntryOptions options) {
+    View view = access.local().knownView();
+    List<Node> managers =
+        view.nodes().stream().filter(node -> node.role() == NodeRole.MANAGER).toList();
+    if (managers.size() != 1 || !isAt(managers.get(0), options.advertise())) {
+      throw new ApiException(
+          400,
+          "ForceNewCluster: a manager that runs can neither remove the others nor change its address; stop it, and start it with --force-new-cluster");
+    }
+    ClusterSpec present = view.cluster().spec();
+    ClusterSpec asked = EntryJson.settings(body, present);
+    body.end();
+    ClusterSpec settings =
+        ClusterSpecBuilder.builder(asked)
+            .labels(asked.labels().isEmpty() ? present.labels() : asked.labels())
+            .autoLock(asked.autoLock() || present.autoLock())
+            .addressPools(present.addressPools())
+            .subnetPrefix(present.subnetPrefix())
+            .dataPathPort(present.dataPathPort())
+            .build();
+    access
+        .seat()
+        .update(view.cluster().meta().version(), settings, new NewSecrets(Set.of(), false, null));
+    return Answers.json(Json.text(access.seat().nodeId()));
+  }
+
+  private static boolean isAt(Node manager, @Nullable String address) {
+    Node.ManagerStatus status = manager.manager();
+    return address == null
+        || (status != null && (status.address() + ":").startsWith(address + ":"));
   }
 
   /** Clients take the first node of a new swarm to be ready once it is there. */

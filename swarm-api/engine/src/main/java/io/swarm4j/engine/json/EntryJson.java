@@ -69,7 +69,6 @@ public final class EntryJson {
    * @param usual what holds where nothing is said
    */
   public static ClusterSpec settings(Fields fields, ClusterSpec usual) {
-    fields.refuse("ForceNewCluster", "to recover a swarm, start its manager with that option");
     ClusterJson.Wanted wanted =
         fields.object(
             "Spec", spec -> ClusterJson.read(spec, usual), new ClusterJson.Wanted(usual, null));
