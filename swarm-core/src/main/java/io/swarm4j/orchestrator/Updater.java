@@ -82,7 +82,8 @@ public final class Updater implements Reconciler {
         if (rollout != null) {
           rollout.taskChanged(tx, task);
         }
-        if (task.status().isReady() && !wasReady(change)) {
+        boolean ofJob = task.iteration() > 0; // a run replaces no task of an earlier one
+        if (!ofJob && task.status().isReady() && !wasReady(change)) {
           retireOld(tx, task);
         }
       } else if (change.latest() instanceof Service service) {

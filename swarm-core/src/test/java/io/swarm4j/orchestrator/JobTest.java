@@ -238,8 +238,8 @@ class JobTest {
     assertThat(swarm.running(id)).hasSize(3).allMatch(task -> task.iteration() == 2);
     assertThat(swarm.view().tasksOf(id))
         .filteredOn(task -> task.iteration() == 1)
-        .extracting(Task::state)
-        .containsExactly(TaskState.COMPLETE);
+        .flatExtracting(Task::state, Task::desiredState)
+        .containsExactly(TaskState.COMPLETE, TaskState.COMPLETE);
   }
 
   @Test
