@@ -2,8 +2,12 @@ package io.swarm4j.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.Feature;
@@ -16,6 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The stock docker CLI brings nodes into swarms, out of them, locks and unlocks them. */
 @Timeout(240)
@@ -155,6 +161,29 @@ class SwarmCliTest {
         .contains("Removing the last manager erases all current state of the swarm");
     assertThat(manager.docker("swarm", "leave", "--force").ok()).isEqualTo("Node left the swarm.");
     assertThat(manager.info("LocalNodeState")).isEqualTo("inactive");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"worker, drain", "worker, pause", "manager, drain"})
+  void aNodeThatJoinsUnavailableGetsNoTaskUntilItIsActive(String role, String availability) {
+    Machine manager = new Machine("m1");
+    manager.docker("swarm", "init").ok();
+    Swarm swarm = manager.node.swarm();
+    swarm.services().create(ServiceSpec.of("agent", "idle").withMode(new ServiceMode.Global()));
+    String token = manager.docker("swarm", "join-token", "-q", role).ok();
+    String address = manager.node.address();
+
+    Machine late = new Machine("late");
+    late.docker("swarm", "join", "--availability", availability, "--token", token, address).ok();
+    late.restart();
+    manager.awaitNode("late", "READY");
+
+    assertThat(manager.docker("node", "inspect", "-f", "{{.Spec.Availability}}", "late").ok())
+        .isEqualTo(availability);
+    NodeId id = late.node.id();
+    assertThat(swarm.view().tasksOn(id)).isEmpty();
+    manager.docker("node", "update", "--availability", "active", "late").ok();
+    assertThat(swarm.await(view -> !view.tasksOn(id).isEmpty(), Duration.ofSeconds(60))).isTrue();
   }
 
   @Test

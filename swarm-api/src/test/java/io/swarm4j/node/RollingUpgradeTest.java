@@ -152,6 +152,21 @@ class RollingUpgradeTest {
   }
 
   @Test
+  void aNodeThatIsToJoinDrainedStaysOutWhileTheLeaderWouldGiveItTasks() {
+    NodeProcess first = managers.get(0);
+    String entry = first.ask("token WORKER") + " " + first.ask("address");
+    try (NodeProcess late =
+        new NodeProcess(root, "late", "127.0.0.1:0", seconds, List.of("env", options), today)) {
+      late.awaitReady();
+
+      assertThat(late.tryAsk("join-drained " + entry))
+          .startsWith("ERR this node cannot join with the availability drain: the leader has an");
+      assertThat(sleepers()).noneMatch(late::hasStarted);
+      assertThat(late.tryAsk("join " + entry)).startsWith("OK");
+    }
+  }
+
+  @Test
   void nothingIsLostOnTheWayToTodayAndBack() throws Exception {
     Thread writer = new Thread(this::write, "writer");
     writer.setDaemon(true);

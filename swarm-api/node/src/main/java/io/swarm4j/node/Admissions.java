@@ -75,7 +75,11 @@ final class Admissions {
                 certify(node, request.request().bytes())
                     .thenApply(
                         certified ->
-                            new Admission(certified, node.status().address(), managers(view()))));
+                            new Admission(
+                                certified,
+                                node.status().address(),
+                                managers(view()),
+                                request.availability())));
   }
 
   private Node admit(Transaction tx, JoinRequest request) {
@@ -126,7 +130,7 @@ final class Admissions {
     return new Node(
         manager.control().ids().node(),
         Meta.NEW,
-        NodeSpec.of(role),
+        NodeSpec.of(role).withAvailability(request.availability()),
         NodeDescription.UNKNOWN.withHostname(HostNames.require(request.hostname())),
         new NodeStatus(
             NodeState.UNKNOWN, "not seen yet", AddressPlan.freeNodeAddress(tx), tx.now()),

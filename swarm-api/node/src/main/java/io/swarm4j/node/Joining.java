@@ -1,6 +1,8 @@
 package io.swarm4j.node;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
@@ -18,6 +20,7 @@ import io.swarm4j.time.Time;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
@@ -53,6 +56,7 @@ final class Joining {
       JoinToken token,
       List<HostPort> managers,
       @Nullable NodeRole role,
+      Availability availability,
       Consumer<LeaderCalls> underWay) {
     Time time = settings.time();
     KeyPair pair = CertificateAuthority.newKey();
@@ -61,7 +65,8 @@ final class Joining {
             token.secret(),
             new Payload(CertificateAuthority.request(pair)),
             settings.hostname(),
-            role);
+            role,
+            availability);
     Admission admission =
         call(
             settings,
@@ -69,14 +74,24 @@ final class Joining {
             known(managers),
             underWay,
             calls -> calls.call(NodeProtocol.JOIN, request, LIMIT));
-    return new Result(
-        new NodeCredentials(
-            pair.getPrivate(),
-            Certificates.parse(admission.certified().chain()),
-            new Trust(Certificates.parse(admission.certified().roots()))),
-        admission.address(),
-        admission.managers(),
-        admission.certified().group());
+    Result joined =
+        new Result(
+            new NodeCredentials(
+                pair.getPrivate(),
+                Certificates.parse(admission.certified().chain()),
+                new Trust(Certificates.parse(admission.certified().roots()))),
+            admission.address(),
+            admission.managers(),
+            admission.certified().group());
+    if (admission.availability() != availability) {
+      takeBack(settings, joined);
+      throw new ConflictException(
+          "this node cannot join with the availability "
+              + availability.name().toLowerCase(Locale.ROOT)
+              + ": the leader has an earlier version, which admits every node as active. Upgrade"
+              + " the managers, or change the availability when the node has joined");
+    }
+    return joined;
   }
 
   /** Tells the managers that a node which they admitted does not come. */

@@ -13,6 +13,7 @@ import io.swarm4j.internal.Guests.Place;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
@@ -21,6 +22,7 @@ import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,8 +116,24 @@ final class NodeProtocol {
    * @param request a PKCS#10 request for the node's key
    * @param hostname the node's name
    * @param role the role that the node expects to get; null if it takes any
+   * @param availability whether it takes tasks at first
    */
-  record JoinRequest(Payload secret, Payload request, String hostname, @Nullable NodeRole role) {}
+  record JoinRequest(
+      Payload secret,
+      Payload request,
+      String hostname,
+      @Nullable NodeRole role,
+      Availability availability) {
+
+    JoinRequest {
+      availability = Objects.requireNonNullElse(availability, Availability.ACTIVE);
+    }
+
+    /** Of a node that takes tasks. */
+    JoinRequest(Payload secret, Payload request, String hostname, @Nullable NodeRole role) {
+      this(secret, request, hostname, role, Availability.ACTIVE);
+    }
+  }
 
   /**
    * A node is admitted.
@@ -124,8 +142,16 @@ final class NodeProtocol {
    * @param address the address that its tasks and published ports have, which the swarm gave it;
    *     empty if the node shall say so itself
    * @param managers where managers are found
+   * @param availability what it was admitted with; managers that do not say so admit every node as
+   *     active
    */
-  record Admission(Certified certified, String address, List<String> managers) {}
+  record Admission(
+      Certified certified, String address, List<String> managers, Availability availability) {
+
+    Admission {
+      availability = Objects.requireNonNullElse(availability, Availability.ACTIVE);
+    }
+  }
 
   /** Asks for a certificate for a key. */
   record RenewRequest(Payload request) {}

@@ -9,7 +9,6 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
@@ -233,7 +232,7 @@ public final class SwarmNode implements AutoCloseable {
    * Joins a swarm with further options.
    *
    * @param role null for the token's
-   * @param options where this node is found; it becomes active
+   * @param options where this node is found, and whether it takes tasks
    * @see #join(String, String)
    */
   public NodeIdentity join(
@@ -251,27 +250,22 @@ public final class SwarmNode implements AutoCloseable {
   public synchronized NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
     requireNoMember();
-    Check.of("EntryOptions")
-        .that(
-            options.availability() == Availability.ACTIVE,
-            "availability",
-            options.availability(),
-            "ACTIVE; it can be changed once the node has joined")
-        .orThrow();
     NodeSettings chosen = told.with(told.addresses().with(options), told.cluster());
+    JoinToken parsed = JoinToken.parse(token);
+    List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
+    DataPlanes.requireAddress(chosen);
+    Rehearsal.end();
     try {
-      return join(
-          chosen, JoinToken.parse(token), managers.stream().map(HostPort::parse).toList(), role);
+      return settle(
+          chosen,
+          Joining.join(chosen, parsed, addresses, role, options.availability(), this::waitFor));
     } finally {
       awaited = null;
     }
   }
 
-  private NodeIdentity join(
-      NodeSettings chosen, JoinToken token, List<HostPort> managers, @Nullable NodeRole role) {
-    DataPlanes.requireAddress(chosen);
-    Rehearsal.end();
-    Joining.Result joined = Joining.join(chosen, token, managers, role, this::waitFor);
+  /** Becomes the member that the managers have admitted, or tells them that it does not come. */
+  private NodeIdentity settle(NodeSettings chosen, Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
     try {
