@@ -149,20 +149,13 @@ final class CodecFactory {
     };
   }
 
-  private static Supplier<MethodHandle> canonicalConstructor(
-      Class<?> type, RecordComponent[] declared) {
+  private static Constructor<?> canonicalConstructor(Class<?> type, RecordComponent[] declared) {
     Class<?>[] parameters =
         Arrays.stream(declared).map(RecordComponent::getType).toArray(Class<?>[]::new);
     try {
       Constructor<?> constructor = type.getDeclaredConstructor(parameters);
       open(constructor, type);
-      return () -> {
-        try {
-          return LOOKUP.unreflectConstructor(constructor);
-        } catch (IllegalAccessException closed) {
-          throw notAccessible(type, closed);
-        }
-      };
+      return constructor;
     } catch (NoSuchMethodException impossible) {
       throw new AssertionError("every record has a canonical constructor: " + type, impossible);
     }

@@ -1,14 +1,13 @@
 package io.swarm4j.store.codec;
 
 import io.swarm4j.model.SinceLevel;
-import java.lang.invoke.MethodHandle;
-import java.lang.invoke.MethodType;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,27 +29,19 @@ final class RecordValueCodec extends ValueCodec {
   private volatile @Nullable Newer @Nullable [] newer;
   private volatile int @Nullable [] withNewer;
 
+  /** No method handle: one that spreads an array takes milliseconds to make, for each arity. */
   @SuppressWarnings("NullAway.Init") // set by complete()
-  private LazyHandle constructor;
+  private Constructor<?> constructor;
 
   RecordValueCodec(Class<?> type) {
     this.type = type;
   }
 
   /** Finishes the codec; apart from the constructor because types may be recursive. */
-  void complete(
-      RecordComponent[] inOrder,
-      List<Component> codecs,
-      Supplier<MethodHandle> canonicalConstructor) {
+  void complete(RecordComponent[] inOrder, List<Component> codecs, Constructor<?> canonical) {
     declared = inOrder;
     components = codecs.toArray(Component[]::new);
-    constructor =
-        new LazyHandle(
-            () ->
-                canonicalConstructor
-                    .get()
-                    .asSpreader(Object[].class, components.length)
-                    .asType(MethodType.methodType(Object.class, Object[].class)));
+    constructor = canonical;
   }
 
   @Override
@@ -208,10 +199,12 @@ final class RecordValueCodec extends ValueCodec {
 
   private Object construct(Object[] values) {
     try {
-      return (Object) constructor.get().invokeExact(values);
-    } catch (Error error) {
-      throw error;
-    } catch (Throwable refused) {
+      return constructor.newInstance(values);
+    } catch (ReflectiveOperationException | IllegalArgumentException failed) {
+      Throwable refused = Objects.requireNonNullElse(failed.getCause(), failed);
+      if (refused instanceof Error error) {
+        throw error;
+      }
       throw new CodecFailure(
           "the constructor of " + type.getSimpleName() + " refuses: " + refused.getMessage(),
           refused);
