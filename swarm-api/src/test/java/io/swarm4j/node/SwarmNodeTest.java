@@ -201,6 +201,18 @@ class SwarmNodeTest {
   }
 
   @Test
+  void aFirstManagerRemembersThatItHasNoOtherToWaitFor() {
+    SwarmNode manager = nodes.manager();
+    NodeId id = manager.id();
+
+    manager.close();
+
+    try (NodeDirectory directory = NodeDirectory.open(root.resolve("m1"))) {
+      assertThat(directory.memory().peers()).containsOnlyKeys(id.toString());
+    }
+  }
+
+  @Test
   void aManagerStartsFromASnapshotWithoutAnyFault() throws Exception {
     SwarmNode manager = nodes.manager();
     String address = manager.address();

@@ -36,14 +36,14 @@ final class OpenConnections implements AutoCloseable {
   }
 
   /**
-   * Begins at once.
+   * Begins after one period, lest its handshakes delay those that a start waits for.
    *
    * @param loop ends with this
    */
   OpenConnections(Wires wires, Loop loop) {
     this.wires = wires;
     this.loop = loop;
-    loop.execute(this::touchAll);
+    loop.schedule(PERIOD, this::touchAll);
   }
 
   private void touchAll() {

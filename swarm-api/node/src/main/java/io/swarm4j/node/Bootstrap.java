@@ -96,8 +96,9 @@ record Bootstrap(NodeSettings settings, Authority authority, NodeCredentials cre
               Node first = firstNode(identity.node(), settings, address, part.whereabouts());
               return tx.put(first.withSpec(first.spec().withAvailability(availability)));
             }));
+    String raft = part.whereabouts().raft();
     return new Memory(settings.hostname(), address, List.of(part.address().toString()))
-        .withRaft(part.whereabouts().raft(), Map.of());
+        .withRaft(raft, Map.of(identity.node().toString(), raft));
   }
 
   private void tellUnusedPools(AddressPlan plan) {
