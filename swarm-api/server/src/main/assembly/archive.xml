@@ -35,9 +35,8 @@
   </fileSets>
   <files>
     <file>
-      <source>${project.build.directory}/${project.build.finalName}-program.jar</source>
+      <source>${project.build.directory}/swarm4j.jar</source>
       <outputDirectory>lib</outputDirectory>
-      <destName>swarm4j.jar</destName>
       <fileMode>0644</fileMode>
     </file>
   </files>

@@ -36,7 +36,7 @@
       <outputDirectory>/</outputDirectory>
     </fileSet>
     <fileSet>
-      <directory>${project.build.directory}/picocli</directory>
+      <directory>${project.build.outputDirectory}</directory>
       <outputDirectory>/</outputDirectory>
     </fileSet>
   </fileSets>
@@ -44,9 +44,7 @@
     <dependencySet>
       <outputDirectory>/</outputDirectory>
       <unpack>true</unpack>
-      <excludes>
-        <exclude>info.picocli:picocli</exclude>
-      </excludes>
+      <useProjectArtifact>false</useProjectArtifact>
       <unpackOptions>
         <excludes>
           <exclude>META-INF/MANIFEST.MF</exclude>
