@@ -116,6 +116,9 @@ public final class FollowedState implements AutoCloseable {
     private final Executor executor;
     private @Nullable AutoCloseable watch;
 
+    /** Whether the state is one of this manager's; those of a worker have the same revisions. */
+    private boolean own;
+
     Following(Store store, Executor executor) {
       this.store = store;
       this.executor = executor;
@@ -130,6 +133,7 @@ public final class FollowedState implements AutoCloseable {
         if (isNews(start)) {
           restart(start);
         }
+        own = view == start;
         watch = store.feed().follow(start.revision(), executor, this);
       }
     }
@@ -137,10 +141,11 @@ public final class FollowedState implements AutoCloseable {
     @Override
     public void changed(Commit commit, List<Change> changes) {
       synchronized (FollowedState.this) {
-        if (source == this && commit.before() == view) {
+        if (source == this && own && commit.before().revision() == view.revision()) {
           publish(commit);
         } else if (source == this && isNews(commit.after())) {
           restart(commit.after());
+          own = true;
         }
       }
     }
