@@ -49,6 +49,10 @@ final class EngineConnection implements AutoCloseable {
   private static final String UNPARSED = "unused.invalid/unused";
 
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Kept, because the library makes a new one for each call, which studies all types anew. */
+  private static final ObjectMapper COMMANDS = DockerClientConfig.getDefaultObjectMapper();
+
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
 
   private final EngineAddress address;
@@ -238,9 +242,8 @@ final class EngineConnection implements AutoCloseable {
    * @throws DockerException if the engine refuses
    */
   String create(CreateContainerCmd command, Map<String, ContainerNetwork> networks) {
-    ObjectMapper mapper = config.getObjectMapper();
-    ObjectNode body = mapper.valueToTree(command);
-    body.putObject("NetworkingConfig").set("EndpointsConfig", mapper.valueToTree(networks));
+    ObjectNode body = COMMANDS.valueToTree(command);
+    body.putObject("NetworkingConfig").set("EndpointsConfig", COMMANDS.valueToTree(networks));
     Request request =
         Request.builder()
             .method(Request.Method.POST)
