@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.DoubleSupplier;
+import java.util.random.RandomGenerator;
 import java.util.stream.DoubleStream;
 
 /**
@@ -32,7 +34,7 @@ final class MetricsBench {
   private static final double MOST_SLOWDOWN = 1.03;
 
   /** Many short turns for a sample, so that a slow moment of the machine hits both sides. */
-  private static final int TURNS = 11;
+  private static final int TURNS = 41;
 
   private static final int SERVICES = 500;
   private static final int TASKS = 10_000;
@@ -69,7 +71,8 @@ final class MetricsBench {
    */
   private static Measurement slowdown(
       String name, Swarm swarm, Extent extent, DoubleSupplier work) {
-    double[] ratios = samples(extent, () -> ratio(swarm, work, extent.of(TURNS, 1)));
+    RandomGenerator order = new SplittableRandom(1);
+    double[] ratios = samples(extent, () -> ratio(swarm, work, extent.of(TURNS, 1), order));
     return new Measurement(
         "metrics: with history, time of " + name,
         "of that without both",
@@ -80,25 +83,33 @@ final class MetricsBench {
   }
 
   /** The median of some turns, which a collection of garbage does not move. */
-  private static double ratio(Swarm swarm, DoubleSupplier work, int turns) {
-    return DoubleStream.generate(() -> turn(swarm, work))
+  private static double ratio(Swarm swarm, DoubleSupplier work, int turns, RandomGenerator order) {
+    return DoubleStream.generate(() -> turn(swarm, work, order.nextBoolean()))
         .limit(turns)
         .sorted()
         .toArray()[turns / 2];
   }
 
-  /** Without, twice with, and without again: neither side gains from a JVM that gets faster. */
-  private static double turn(Swarm swarm, DoubleSupplier work) {
-    keepHistory(swarm, Duration.ZERO);
-    double before = work.getAsDouble();
-    double with;
+  /** In a fixed order, collections of garbage fall into step with the turns and hit one side. */
+  private static double turn(Swarm swarm, DoubleSupplier work, boolean withFirst) {
+    if (withFirst) {
+      return with(swarm, work) / without(swarm, work);
+    }
+    double without = without(swarm, work);
+    return with(swarm, work) / without;
+  }
+
+  private static double with(Swarm swarm, DoubleSupplier work) {
     keepHistory(swarm, ClusterSpec.DEFAULT.historyAge());
     try (SwarmMetrics metrics = new SwarmMetrics(swarm)) {
       metrics.bindTo(new PrometheusMeterRegistry(PrometheusConfig.DEFAULT));
-      with = work.getAsDouble() + work.getAsDouble();
+      return work.getAsDouble();
     }
+  }
+
+  private static double without(Swarm swarm, DoubleSupplier work) {
     keepHistory(swarm, Duration.ZERO);
-    return with / (before + work.getAsDouble());
+    return work.getAsDouble();
   }
 
   private static void keepHistory(Swarm swarm, Duration age) {
