@@ -22,7 +22,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.Tables.Name;
 import io.swarm4j.store.history.Chronicle;
-import io.swarm4j.store.history.Undo;
+import io.swarm4j.store.history.Noted;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -381,21 +381,22 @@ public final class StoreTransaction implements Transaction {
     if (age.isZero()) {
       return result(Chronicle.EMPTY);
     }
-    List<Change> ofNote = ofNote(net);
-    if (ofNote.isEmpty()) {
+    Noted noted = hasWrittenTasksOnly() ? Noted.ofTasks(net) : Noted.of(net);
+    if (noted.changes().isEmpty()) {
       return result();
     }
     long size = cluster.spec().historyBytes();
-    return result(base.chronicle().and(revision, now, by, ofNote, age, size));
+    return result(base.chronicle().and(revision, now, by, noted, age, size));
   }
 
-  private static List<Change> ofNote(List<Change> net) {
-    for (Change change : net) {
-      if (!Undo.isOfNote(change)) {
-        return net.stream().filter(Undo::isOfNote).toList();
-      }
-    }
-    return net; // as in nearly all large transactions
+  @SuppressWarnings("ReferenceEquality") // a table that was not written is the same one
+  private boolean hasWrittenTasksOnly() {
+    return cluster == base.cluster()
+        && services == base.services()
+        && nodes == base.nodes()
+        && networks == base.networks()
+        && secrets == base.secrets()
+        && configs == base.configs();
   }
 
   /** An earlier state, made of a later one and the tasks, services and nodes that differ. */

@@ -9,6 +9,7 @@ import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.HistoryPacker;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.Store;
@@ -29,6 +30,7 @@ public final class Member implements AutoCloseable {
   final ControlLoop control;
   final Dispatcher dispatcher;
   private final Time time;
+  private final HistoryPacker packer;
 
   /**
    * A manager.
@@ -48,7 +50,8 @@ public final class Member implements AutoCloseable {
             log,
             gate,
             components(options, log, home)),
-        options.time());
+        options.time(),
+        threadName);
   }
 
   static AllocatorOptions allocation(EngineOptions options) {
@@ -59,13 +62,20 @@ public final class Member implements AutoCloseable {
         .withForeignRoutes(NodeNetworks.surroundings(options).foreignRoutes());
   }
 
-  /** Owns {@code manager} and its loop from now on. */
+  /** Owns {@code manager} and its loop from now on; before its store is opened. */
   public Member(Manager manager, Time time) {
+    this(manager, time, "swarm");
+  }
+
+  /** The same, and names its further threads after that of the loop. */
+  public Member(Manager manager, Time time, String threadName) {
     this.manager = manager;
     this.time = time;
     store = manager.store();
     control = manager.control();
     dispatcher = manager.dispatcher();
+    packer = new HistoryPacker(() -> time.newLoop(threadName + "-history"));
+    store.onCommit(packer);
   }
 
   private static List<Reconciler> components(
@@ -114,6 +124,7 @@ public final class Member implements AutoCloseable {
       throw new SwarmException("a manager did not end in time", stuck);
     } finally {
       manager.loop().close();
+      packer.close();
     }
   }
 }

@@ -113,14 +113,15 @@ final class ManagerPart implements AutoCloseable {
     components.add(new RoleChanges(group::remove));
     components.add(new RootChange(this::askToRenew));
     components.addAll(Components.of(network.allocation(), settings.placement()));
+    String thread = "swarm-" + name + "-manager";
     manager =
         new Manager(
-            settings.time().newLoop("swarm-" + name + "-manager"),
+            settings.time().newLoop(thread),
             settings.time().newChance(),
             group.log(),
             network,
             components);
-    own(new Member(manager, settings.time()));
+    own(new Member(manager, settings.time(), thread));
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
     group.admitBy(manager);
     network.follow(manager);

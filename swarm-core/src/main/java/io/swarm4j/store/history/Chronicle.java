@@ -1,8 +1,6 @@
 package io.swarm4j.store.history;
 
-import io.swarm4j.model.Task;
 import io.swarm4j.store.Authored;
-import io.swarm4j.store.Change;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -20,18 +18,20 @@ import org.slf4j.LoggerFactory;
  * its end with it.
  *
  * <p>The newest steps wait as they came, which costs next to nothing but holds on to the objects as
- * they were. Many at a time are then turned into bytes.
+ * they were. Many at a time are then turned into bytes. A full batch waits until the next one is
+ * full, if the size allows, so that another thread can {@link #packBatch pack} it meanwhile.
  */
 public final class Chronicle {
   private static final Logger LOG = LoggerFactory.getLogger(Chronicle.class);
 
   /** Before anything has happened. */
-  public static final Chronicle EMPTY = new Chronicle(List.of(), null, Long.MAX_VALUE, Instant.MAX);
+  public static final Chronicle EMPTY =
+      new Chronicle(List.of(), null, null, Long.MAX_VALUE, Instant.MAX);
 
-  /** Changes of tasks that are turned into bytes together, at the most. */
+  /** Changes of tasks that make a full batch. */
   private static final int FULL = 4096;
 
-  /** That many are, however little the history may hold. */
+  /** That many are turned into bytes together, however little the history may hold. */
   private static final int LEAST = 64;
 
   /** Bytes of the whole history for each change that may wait: a sixteenth of it then does. */
@@ -40,84 +40,80 @@ public final class Chronicle {
   /** The part of the history's time that steps may wait. */
   private static final int TIME_PARTS = 16;
 
-  /** As many changes of tasks may wait as take the room of one of a service or node. */
-  private static final int WEIGHT_OF_OTHERS = 16;
-
   private final List<PackedSteps> packed; // the oldest first
-  private final @Nullable Recent recent;
+  private final @Nullable FullBatch batch; // after them
+  private final @Nullable Recent recent; // after that
   private final long since;
   private final Instant sinceTime;
 
   private Chronicle(
-      List<PackedSteps> packed, @Nullable Recent recent, long since, Instant sinceTime) {
+      List<PackedSteps> packed,
+      @Nullable FullBatch batch,
+      @Nullable Recent recent,
+      long since,
+      Instant sinceTime) {
     this.packed = packed;
+    this.batch = batch;
     this.recent = recent;
     this.since = since;
     this.sinceTime = sinceTime;
   }
 
   /**
-   * A step that is not in bytes yet, and those before it.
-   *
-   * @param weight of all of them
-   * @param first when the first of them was made
-   */
-  private record Recent(
-      long revision,
-      Instant at,
-      List<Authored> authors,
-      List<Change> changes,
-      @Nullable Recent before,
-      int weight,
-      Instant first) {
-
-    PackedSteps pack() {
-      Deque<Recent> oldestFirst = new ArrayDeque<>();
-      for (Recent each = this; each != null; each = each.before) {
-        oldestFirst.push(each);
-      }
-      Steps.Writer writer = new Steps.Writer();
-      oldestFirst.forEach(each -> writer.add(each.revision, each.at, each.authors, each.changes));
-      return PackedSteps.of(revision, at, writer.steps());
-    }
-  }
-
-  /**
    * The chronicle with another step.
    *
-   * @param changes those of its changes that are {@link Undo#isOfNote of note}
    * @param age how long steps are kept
    * @param size how many bytes they may take
    */
   public Chronicle and(
-      long revision,
-      Instant at,
-      List<Authored> authors,
-      List<Change> changes,
-      Duration age,
-      long size) {
-    int weight = recent == null ? 0 : recent.weight();
-    for (Change change : changes) {
-      weight += change.latest() instanceof Task ? 1 : WEIGHT_OF_OTHERS;
-    }
-    Instant waiting = recent == null ? at : recent.first();
-    Recent last = new Recent(revision, at, authors, changes, recent, weight, waiting);
+      long revision, Instant at, List<Authored> authors, Noted noted, Duration age, long size) {
+    Recent last = Recent.after(recent, revision, at, authors, noted);
     long first = Math.min(since, revision - 1);
     Instant firstTime = sinceTime.equals(Instant.MAX) ? at : sinceTime;
-    long full = Math.max(LEAST, Math.min(FULL, size / SIZE_PER_CHANGE));
-    long waited = at.getEpochSecond() - waiting.getEpochSecond();
-    if (weight < full && waited <= age.getSeconds() / TIME_PARTS) {
-      return new Chronicle(packed, last, first, firstTime);
+    long mayWait = Math.max(LEAST, size / SIZE_PER_CHANGE);
+    long waited = at.getEpochSecond() - last.first().getEpochSecond();
+    boolean due = waited > age.getSeconds() / TIME_PARTS;
+    if (last.weight() < Math.min(FULL, mayWait) && !due) {
+      return new Chronicle(packed, batch, last, first, firstTime);
     }
-    List<PackedSteps> more = new ArrayList<>(packed.size() + 1);
-    more.addAll(packed);
+    boolean later = !due && last.weight() + FULL <= mayWait;
     try {
-      more.add(last.pack());
+      return new Chronicle(
+              packedAnd(later ? null : last),
+              later ? new FullBatch(last) : null,
+              null,
+              first,
+              firstTime)
+          .within(at.minus(age), size);
     } catch (RuntimeException fault) {
       LOG.error("the history up to revision {} is lost: it could not be encoded", revision, fault);
-      return new Chronicle(List.of(), null, revision, at);
+      return new Chronicle(List.of(), null, null, revision, at);
     }
-    return new Chronicle(more, null, first, firstTime).within(at.minus(age), size);
+  }
+
+  /** All that is older than the recent steps, and some steps after it; packed. */
+  private List<PackedSteps> packedAnd(@Nullable Recent steps) {
+    List<PackedSteps> all = new ArrayList<>(packed.size() + 2);
+    all.addAll(packed);
+    if (batch != null) {
+      all.add(batch.pack());
+    }
+    if (steps != null) {
+      all.add(steps.pack());
+    }
+    return all;
+  }
+
+  /** Whether {@link #packBatch} has anything to do. */
+  public boolean hasBatchToPack() {
+    return batch != null && !batch.isPacked();
+  }
+
+  /** Does the work that one of the next steps would have to do. Any thread. */
+  public void packBatch() {
+    if (batch != null) {
+      batch.pack();
+    }
   }
 
   private Chronicle within(Instant oldest, long size) {
@@ -132,7 +128,11 @@ public final class Chronicle {
   private Chronicle without(int oldest) {
     PackedSteps last = packed.get(oldest - 1);
     return new Chronicle(
-        List.copyOf(packed.subList(oldest, packed.size())), recent, last.revision(), last.at());
+        List.copyOf(packed.subList(oldest, packed.size())),
+        batch,
+        recent,
+        last.revision(),
+        last.at());
   }
 
   /** The first revision of which the state can be told; {@link Long#MAX_VALUE} if there is none. */
@@ -161,10 +161,7 @@ public final class Chronicle {
     }
     Deque<Chunk> all = new ArrayDeque<>();
     Chunk begin = new Chunk(since, sinceTime, new byte[0]);
-    List<PackedSteps> steps = new ArrayList<>(packed);
-    if (recent != null) {
-      steps.add(recent.pack());
-    }
+    List<PackedSteps> steps = packedAnd(recent);
     for (int i = steps.size() - 1; i >= 0; i--) {
       PackedSteps some = steps.get(i);
       try {
@@ -190,15 +187,16 @@ public final class Chronicle {
     Chunk begin = Chunk.decode(parts.get(0));
     List<PackedSteps> packed =
         parts.stream().skip(1).map(Chunk::decode).map(PackedSteps::of).toList();
-    return new Chronicle(packed, null, begin.revision(), begin.at());
+    return new Chronicle(packed, null, null, begin.revision(), begin.at());
   }
 
   /** All steps, the newest first. */
   public Iterator<Step> newestFirst() {
+    List<PackedSteps> all = packedAnd(recent);
     return new Iterator<>() {
-      private int unread = packed.size();
-      private List<Step> steps = recent == null ? List.of() : recent.pack().read();
-      private int left = steps.size();
+      private int unread = all.size();
+      private List<Step> steps = List.of();
+      private int left;
 
       @Override
       public boolean hasNext() {
@@ -211,7 +209,7 @@ public final class Chronicle {
           if (unread == 0) {
             throw new NoSuchElementException();
           }
-          steps = packed.get(--unread).read();
+          steps = all.get(--unread).read();
           left = steps.size();
         }
         return steps.get(--left);

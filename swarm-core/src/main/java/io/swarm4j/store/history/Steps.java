@@ -84,12 +84,15 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private int step;
     private int changes; // of the present step
 
-    /** Adds a step with the changes of note that it has made. */
+    /** Adds a step with those of its changes that are of note. */
     void add(long revision, Instant at, List<Authored> authors, List<Change> made) {
       changes = made.size();
       heads.add(revision).add(at);
       List<ObjectUndo> undos = new ArrayList<>();
       for (Change change : made) {
+        if (!Undo.isOfNote(change)) {
+          continue;
+        }
         if (change.after() instanceof Task task) {
           if (change.before() instanceof Task before) {
             changed(before, task);

@@ -1,0 +1,27 @@
+package io.swarm4j.store.history;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Steps that are packed once, by the first thread that asks for them. Thread-safe. */
+final class FullBatch {
+  private volatile @Nullable Recent waiting;
+  private @Nullable PackedSteps packed;
+
+  FullBatch(Recent steps) {
+    this.waiting = steps;
+  }
+
+  boolean isPacked() {
+    return waiting == null;
+  }
+
+  synchronized PackedSteps pack() {
+    Recent steps = waiting;
+    if (steps != null) {
+      packed = steps.pack();
+      waiting = null;
+    }
+    return Objects.requireNonNull(packed);
+  }
+}

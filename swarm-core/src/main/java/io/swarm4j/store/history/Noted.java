@@ -1,0 +1,34 @@
+package io.swarm4j.store.history;
+
+import io.swarm4j.model.Task;
+import io.swarm4j.store.Change;
+import java.util.List;
+
+/**
+ * What a chronicle holds on to of a commit, until it is packed.
+ *
+ * @param changes all that are {@link Undo#isOfNote of note}, and perhaps other ones of tasks; empty
+ *     if none is of note
+ * @param weight the room that they take, in changes of tasks
+ */
+public record Noted(List<Change> changes, int weight) {
+  private static final Noted NOTHING = new Noted(List.of(), 0);
+
+  /** As many changes of tasks take the room of one of a service or node. */
+  private static final int WEIGHT_OF_OTHERS = 16;
+
+  /** Of any changes. */
+  public static Noted of(List<Change> all) {
+    List<Change> ofNote = all.stream().filter(Undo::isOfNote).toList();
+    int weight = 0;
+    for (Change change : ofNote) {
+      weight += change.latest() instanceof Task ? 1 : WEIGHT_OF_OTHERS;
+    }
+    return new Noted(ofNote, weight);
+  }
+
+  /** Of changes of tasks alone, as large commits have them, without a look at each. */
+  public static Noted ofTasks(List<Change> all) {
+    return all.stream().anyMatch(Undo::isOfNote) ? new Noted(all, all.size()) : NOTHING;
+  }
+}

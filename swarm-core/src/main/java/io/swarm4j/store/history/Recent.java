@@ -1,0 +1,42 @@
+package io.swarm4j.store.history;
+
+import io.swarm4j.store.Authored;
+import io.swarm4j.store.Change;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step that is not packed yet, and those before it.
+ *
+ * @param weight of all of them
+ * @param first when the first of them was made
+ */
+record Recent(
+    long revision,
+    Instant at,
+    List<Authored> authors,
+    List<Change> changes,
+    @Nullable Recent before,
+    int weight,
+    Instant first) {
+
+  static Recent after(
+      @Nullable Recent before, long revision, Instant at, List<Authored> authors, Noted noted) {
+    int weight = noted.weight() + (before == null ? 0 : before.weight);
+    Instant first = before == null ? at : before.first;
+    return new Recent(revision, at, authors, noted.changes(), before, weight, first);
+  }
+
+  PackedSteps pack() {
+    Deque<Recent> oldestFirst = new ArrayDeque<>();
+    for (Recent each = this; each != null; each = each.before) {
+      oldestFirst.push(each);
+    }
+    Steps.Writer writer = new Steps.Writer();
+    oldestFirst.forEach(each -> writer.add(each.revision, each.at, each.authors, each.changes));
+    return PackedSteps.of(revision, at, writer.steps());
+  }
+}
