@@ -108,6 +108,24 @@ class LeaderlessManagerTest {
   }
 
   @Test
+  void aContainerOfAnotherNodeIsOutOfReachButNotGone() {
+    Requests requests = serve(EngineApi.of(NodeSeat.of(second)));
+    JsonNode container =
+        requests.get("/containers/json?filters=%7B%22scope%22:%5B%22swarm%22%5D%7D").json().get(0);
+
+    first.close();
+    awaitNoLeader(requests);
+
+    for (String reference :
+        List.of(container.at("/Id").asText(), container.at("/Names/0").asText().substring(1))) {
+      var answer = requests.get("/containers/" + reference + "/json");
+      assertThat(answer.status()).isEqualTo(503);
+      assertThat(answer.json().at("/message").asText()).contains("while no manager leads");
+    }
+    assertThat(requests.get("/containers/other/json").status()).isEqualTo(404);
+  }
+
+  @Test
   void theFirstManagerThatIsBackServesBeforeTheOthersAre() {
     second.close();
     first.close();

@@ -20,30 +20,34 @@ import org.jspecify.annotations.Nullable;
  * @param view the state that is looked at
  * @param self the node that is asked; its own containers come first
  * @param index finds containers by their ids
+ * @param unreachable on a manager that knows of no leader, what it last knew of all nodes
  */
-record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index) {
+record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index, View unreachable) {
 
   private static final NodeId NOWHERE = new NodeId(0, 0);
 
   static TaskContainers of(Access access) {
     if (access.isAlone()) {
-      return new TaskContainers(View.EMPTY, NOWHERE, access.containers());
+      return new TaskContainers(View.EMPTY, NOWHERE, access.containers(), View.EMPTY);
     }
     Swarm swarm = access.local();
     Node self = access.seat().self();
     if (self == null) {
       throw new ApiException(503, "this node is not part of a swarm");
     }
-    return new TaskContainers(swarm.view(), self.id(), access.containers());
+    Swarm whole = access.seat().swarm();
+    View unreachable = whole == null || whole.equals(swarm) ? View.EMPTY : whole.knownView();
+    return new TaskContainers(swarm.view(), self.id(), access.containers(), unreachable);
   }
 
   /** Whether a container is that of a task on another node. */
   static boolean isElsewhere(Access access, String reference) {
     try {
       TaskContainers containers = of(access);
-      return !containers.isHere(containers.find(reference));
+      Task task = containers.known(reference);
+      return task != null && !containers.isHere(task);
     } catch (SwarmException unknown) {
-      return false; // a container of the engine alone, or none at all
+      return false; // the engine may know it
     }
   }
 
@@ -63,17 +67,37 @@ record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index) {
   /**
    * Finds a container by whole id, name, or unique prefix of its id: on this node, else on any.
    *
-   * @throws ApiException 404 if there is none
+   * @throws ApiException 404 if there is none; 503 if it is on a node that cannot be asked now
    */
   Task find(String reference) {
-    Task named = named(reference.startsWith("/") ? reference.substring(1) : reference);
+    Task task = known(reference);
+    if (task == null) {
+      throw new ApiException(404, "No such container: " + reference);
+    } else if (view.task(task.id()) == null) {
+      throw new ApiException(
+          503,
+          "container "
+              + reference
+              + " cannot be reached while no manager leads the swarm; try again, or ask the node"
+              + " that runs it");
+    }
+    return task;
+  }
+
+  private @Nullable Task known(String reference) {
+    Task task = search(view, reference);
+    return task != null ? task : search(unreachable, reference);
+  }
+
+  private @Nullable Task search(View state, String reference) {
+    Task named = named(state, reference.startsWith("/") ? reference.substring(1) : reference);
     if (named != null) {
       return named;
     }
     List<Task> found =
-        reference.isEmpty() || view.tasks().isEmpty()
+        reference.isEmpty() || state.tasks().isEmpty()
             ? List.of()
-            : index.get().startingWith(reference, view);
+            : index.get().startingWith(reference, state);
     for (Predicate<Task> near : List.<Predicate<Task>>of(this::isHere, task -> true)) {
       List<Task> candidates = found.stream().filter(near).toList();
       if (candidates.size() == 1
@@ -84,14 +108,15 @@ record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index) {
             400, "multiple IDs found with provided prefix: " + reference + "; name more of the ID");
       }
     }
-    throw new ApiException(404, "No such container: " + reference);
+    return null;
   }
 
   /** Names end with the id of the task, so that none has to be looked for. */
-  private @Nullable Task named(String name) {
+  private static @Nullable Task named(View state, String name) {
     try {
-      Task task = view.task(TaskId.parse(name.substring(name.lastIndexOf('.') + 1)));
-      boolean found = task != null && task.status().container() != null && name(task).equals(name);
+      Task task = state.task(TaskId.parse(name.substring(name.lastIndexOf('.') + 1)));
+      boolean found =
+          task != null && task.status().container() != null && name(state, task).equals(name);
       return found ? task : null;
     } catch (InvalidSpecException noName) {
       return null;
@@ -103,7 +128,11 @@ record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index) {
   }
 
   String name(Task task) {
-    return view.nameOf(task) + "." + task.id();
+    return name(view, task);
+  }
+
+  private static String name(View state, Task task) {
+    return state.nameOf(task) + "." + task.id();
   }
 
   static String id(Task task) {
