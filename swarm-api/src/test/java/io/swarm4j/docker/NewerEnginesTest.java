@@ -23,6 +23,7 @@ import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -41,8 +42,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What engines of versions 28 and 29 are told, which choose link-layer addresses at random, know a
- * second interval of health checks, and speak no versions before 1.24 and 1.44 of their API. Their
- * answers are recorded ones.
+ * second interval of health checks, and speak no versions before 1.24 and 1.44 of their API. What
+ * they say of themselves and of an image was recorded from version 28.5.2, and shortened; version
+ * 29 differs from that here only in the versions of its API.
  */
 @Timeout(60)
 class NewerEnginesTest {
@@ -76,26 +78,23 @@ class NewerEnginesTest {
     Response response =
         switch (path) {
           case "/_ping" -> json(200, "").withHeader("Api-Version", newest);
-          case "/info" ->
-              json(
-                  200,
-                  """
-                  {"ID":"1d68ac17","Containers":0,"Driver":"overlay2","NCPU":2,"MemTotal":8000000000,
-                   "OSType":"linux","Architecture":"x86_64","Name":"host","ServerVersion":"28.5.2",
-                   "FirewallBackend":{"Driver":"nftables"},"Plugins":{"Volume":["local"],
-                   "Network":["bridge"],"Authorization":null,"Log":["json-file","local"]}}
-                  """);
+          case "/info" -> recorded("info.json");
           case "/events" ->
               new Response.Streamed(200, Map.of("Content-Type", "application/json"), sink -> {});
-          case "/images/app/json" ->
-              json(
-                  200,
-                  "{\"Id\":\"sha256:" + ID + "\",\"Os\":\"linux\",\"Architecture\":\"amd64\"}");
+          case "/images/app/json" -> recorded("image.json");
           case "/containers/create" -> json(201, "{\"Id\":\"" + ID + "\",\"Warnings\":[]}");
           case "/containers/json" -> json(200, "[]");
           default -> json(404, "{\"message\":\"page not found\"}");
         };
     return CompletableFuture.completedFuture(response);
+  }
+
+  private static Response recorded(String file) {
+    try (InputStream in = NewerEnginesTest.class.getResourceAsStream("engine-28/" + file)) {
+      return Response.of(200, "application/json", in.readAllBytes());
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
   }
 
   private static int version(String text) {
