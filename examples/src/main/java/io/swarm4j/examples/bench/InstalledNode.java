@@ -19,10 +19,11 @@ import java.util.regex.Pattern;
 /**
  * A node that {@code bin/swarm4j} runs from a configuration file, as on a server.
  *
+ * @param socket where it serves the Engine API
  * @param seconds from the command until {@code /readyz} said so
  * @param cpuSeconds processor time of all threads until then
  */
-record InstalledNode(Process process, Path log, double seconds, double cpuSeconds)
+record InstalledNode(Process process, Path socket, Path log, double seconds, double cpuSeconds)
     implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(10);
@@ -58,7 +59,7 @@ record InstalledNode(Process process, Path log, double seconds, double cpuSecond
     }
     double seconds = (System.nanoTime() - begun) / 1e9;
     Duration cpu = process.info().totalCpuDuration().orElseThrow();
-    return new InstalledNode(process, log, seconds, cpu.toMillis() / 1e3);
+    return new InstalledNode(process, socket, log, seconds, cpu.toMillis() / 1e3);
   }
 
   private static boolean isReady(Path socket) {

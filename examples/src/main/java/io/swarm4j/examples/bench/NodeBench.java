@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How soon a node is ready that was installed from the archive and prepared. The nodes run on a
- * host of a test bed, whose ports are all free.
+ * How soon a node is ready that was installed from the archive and prepared, and how soon it
+ * creates a service. The nodes run on a host of a test bed, whose ports are all free.
  */
 final class NodeBench {
   private static final double GOAL_SECONDS = 1;
@@ -47,13 +47,17 @@ final class NodeBench {
 
   static List<Measurement> run(Extent extent) {
     try (TemporaryFolder folder = TemporaryFolder.create();
-        TestBed bed = TestBed.up(1)) {
+        TestBed bed = TestBed.up(2)) {
       NodeBench bench = new NodeBench(bed.on(0, install(folder.path())), folder.path());
       for (int i = 0; i < extent.samples(); i++) {
         bench.alone(i, bed);
       }
       bench.withOthers(extent.samples());
-      return bench.figures();
+      List<Measurement> all = new ArrayList<>(bench.figures());
+      try (InstalledNode node = bench.start("cli", containers(bed))) {
+        all.addAll(CliCreateBench.run(bed, node.socket(), extent));
+      }
+      return all;
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -70,13 +74,13 @@ final class NodeBench {
   private void alone(int sample, TestBed bed) throws IOException {
     measure("new swarm", "p" + sample, PROCESSES, listen(1), INIT);
     measure("only manager, restart", "p" + sample, PROCESSES, listen(1));
-    measure(
-        "new swarm, containers",
-        "c" + sample,
-        "docker-host = " + bed.engine(0),
-        "data-plane = kernel",
-        "advertise = " + bed.address(0),
-        INIT);
+    measure("new swarm, containers", "c" + sample, containers(bed));
+  }
+
+  private static String[] containers(TestBed bed) {
+    return new String[] {
+      "docker-host = " + bed.engine(0), "data-plane = kernel", "advertise = " + bed.address(0), INIT
+    };
   }
 
   private void withOthers(int samples) throws IOException {

@@ -1,0 +1,76 @@
+package io.swarm4j.examples.bench;
+
+import io.swarm4j.examples.TestBed;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * How soon {@code docker service create} returns with a node that has just started, and with
+ * Docker's own swarm mode on an engine of the same kind, in turns.
+ */
+final class CliCreateBench {
+  /** A name under which a pull is refused at once: Docker asks the registry before each task. */
+  private static final String IMAGE = "127.0.0.1:1/customer";
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final String ours;
+  private final String docker;
+  private int services;
+
+  private CliCreateBench(String ours, String docker) {
+    this.ours = ours;
+    this.docker = docker;
+  }
+
+  /**
+   * Measures on a bed of two hosts.
+   *
+   * @param socket of the node on the first; Docker's swarm gets the second
+   */
+  static List<Measurement> run(TestBed bed, Path socket, Extent extent) {
+    bed.docker(0, "tag", "swarm4j/customer", IMAGE);
+    bed.docker(1, "tag", "swarm4j/customer", IMAGE);
+    bed.docker(1, "swarm", "init", "--advertise-addr", "lo");
+    CliCreateBench bench = new CliCreateBench("unix://" + socket, bed.engine(1));
+    return List.of(
+        bench.compare("service create", "--quiet", extent),
+        bench.compare("service create --detach", "--detach", extent));
+  }
+
+  private Measurement compare(String name, String option, Extent extent) {
+    double[] theirs = new double[extent.samples()];
+    double[] ratios = new double[theirs.length];
+    for (int i = 0; i < ratios.length; i++) {
+      theirs[i] = create(docker, option);
+      ratios[i] = create(ours, option) / theirs[i];
+    }
+    Arrays.sort(theirs);
+    String reference = String.format(Locale.ROOT, "%.0f ms", theirs[theirs.length / 2]);
+    return new Measurement("node: " + name, "of Docker's", ratios, false, 1, reference);
+  }
+
+  /** Milliseconds until the command returns; then waits until the task runs. */
+  private double create(String host, String option) {
+    String name = "web" + services++;
+    long begin = System.nanoTime();
+    service(host, "create", option, "--no-resolve-image", "--name", name, IMAGE);
+    double millis = (System.nanoTime() - begin) / 1e6;
+    while (!service(host, "ps", "--format", "{{.CurrentState}}", name).startsWith("Running")) {
+      if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+        throw new IllegalStateException(service(host, "ps", "--no-trunc", name));
+      }
+    }
+    return millis;
+  }
+
+  private static String service(String host, String... words) {
+    List<String> command = new ArrayList<>(List.of("docker", "-H", host, "service"));
+    command.addAll(List.of(words));
+    return TestBed.execute(command);
+  }
+}
