@@ -28,7 +28,6 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The classes of Ratis, several hundred of which are loaded for the first server, and as many for
@@ -108,10 +107,11 @@ final class RatisClasses {
   }
 
   private static void lead(List<RaftLog> members, Time time) {
-    CompletableFuture<@Nullable Void> committed = new CompletableFuture<>();
+    CompletableFuture<RaftLog> committed = new CompletableFuture<>();
     try {
       members.forEach(member -> member.open(new Trial(member, time, committed)));
-      committed.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+      // The leader ends first, lest it tells the node's log of a manager that is unreachable.
+      committed.get(PATIENCE_SECONDS, TimeUnit.SECONDS).close();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException failed) {
@@ -122,13 +122,13 @@ final class RatisClasses {
   }
 
   /** Proposes an entry when it leads. */
-  private record Trial(RaftLog member, Time time, CompletableFuture<@Nullable Void> committed)
+  private record Trial(RaftLog member, Time time, CompletableFuture<RaftLog> committed)
       implements Replica {
 
     @Override
     public void leadershipGained(long term) {
       LogEntry entry = new LogEntry(term, 1, time.now(), List.of(), List.of());
-      member.propose(entry).thenRun(() -> committed.complete(null));
+      member.propose(entry).thenRun(() -> committed.complete(member));
     }
 
     @Override
