@@ -1,8 +1,12 @@
 package io.swarm4j.network.allocator;
 
 import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -157,17 +161,27 @@ final class TaskBook {
     if (given.isEmpty()) {
       return fixed == null
           ? networks.usedUp(state, network)
-          : Shortage.ofAddress(
-              network,
-              "address "
-                  + fixed
-                  + " is held by "
-                  + networks.addresses().holder(network, fixed)
-                  + "; the task waits until it is free");
+          : Shortage.ofAddress(network, held(state, network, fixed));
     }
     for (Ip ip : given) {
       attachments.add(new Attachment(network, ip, wish.aliases()));
     }
     return null;
+  }
+
+  /** Who has a fixed address, and what frees it. */
+  private String held(State state, NetworkId network, Ip address) {
+    Id holder = networks.addresses().holder(network, address);
+    Task task = holder instanceof TaskId id ? state.task(id) : null;
+    NodeId home = task == null ? null : task.nodeId();
+    Node node = home == null ? null : state.node(home);
+    if (node == null || node.status().state() != NodeState.DOWN) {
+      return "address " + address + " is held by " + holder + "; the task waits until it is free";
+    }
+    return "address "
+        + address
+        + " is held by a task on node "
+        + node.hostname()
+        + ", which is down; start that node again, or remove it from the swarm";
   }
 }
