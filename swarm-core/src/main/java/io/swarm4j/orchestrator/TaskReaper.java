@@ -1,6 +1,9 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
@@ -22,7 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Forgets tasks that are over: those that shall leave no history at once, others when their slot
  * has more than {@code taskHistoryLimit} tasks (or one more than the restart attempts, where those
- * are limited), the oldest first. Removed services follow their last task.
+ * are limited), the oldest first. Removed services follow their last task, and do not wait for
+ * those of a node that is down: it ends them when it is back, as it does all tasks that it is not
+ * told to run.
  *
  * <p>What the state has to tell it keeps: the crashes that count as attempts outlast tasks that had
  * to move, a slot that nobody fills again keeps its last task, and a job what it has completed. The
@@ -72,6 +77,12 @@ public final class TaskReaper implements Reconciler {
                 || (attempts(service) > 0 && before.specVersion() != service.specVersion()))) {
           markSlots(tx, service);
         }
+      } else if (change.after() instanceof Node node) {
+        if (isDown(node) && !isDown((Node) change.before())) {
+          tx.tasksOn(node.id()).stream()
+              .filter(task -> task.desiredState() == TaskState.REMOVE)
+              .forEach(task -> dirty.add(new Slot(task.serviceId(), task.slot())));
+        }
       } else if (change.before() instanceof Cluster before
           && change.after() instanceof Cluster after
           && before.spec().taskHistoryLimit() != after.spec().taskHistoryLimit()) {
@@ -105,8 +116,8 @@ public final class TaskReaper implements Reconciler {
     boolean job = service != null && service.spec().mode().isJob();
     Map<Integer, List<Task>> runs = new LinkedHashMap<>();
     for (Task task : tasks) {
-      boolean gone = isOver(task);
-      if (gone && task.desiredState() == TaskState.REMOVE) {
+      if (task.desiredState() == TaskState.REMOVE
+          && (isOver(task) || isGivenUp(tx, service, task))) {
         tx.delete(task.id());
       } else if (!job || task.state() != TaskState.COMPLETE) {
         runs.computeIfAbsent(task.iteration(), run -> new ArrayList<>()).add(task);
@@ -116,6 +127,16 @@ public final class TaskReaper implements Reconciler {
     if (limit >= 0) {
       runs.values().forEach(run -> trim(tx, service, run, limit));
     }
+  }
+
+  /** It would keep the ports, addresses and networks of its service from others. */
+  private static boolean isGivenUp(Transaction tx, @Nullable Service service, Task task) {
+    NodeId node = task.nodeId();
+    return service != null && service.isRemoved() && node != null && isDown(tx.node(node));
+  }
+
+  private static boolean isDown(@Nullable Node node) {
+    return node != null && node.status().state() == NodeState.DOWN;
   }
 
   private static boolean isOver(Task task) {

@@ -52,6 +52,23 @@ class PartitionTest {
   }
 
   @Test
+  void aTaskOfAServiceThatWasRemovedMeanwhileEndsWhenItsNodeReturns() {
+    ServiceId web = create(1, new DisconnectPolicy.Keep());
+    Task old = swarm.running(web).get(0);
+    swarm.cut(old.nodeId(), true);
+    swarm.pass(MINUTE);
+
+    swarm.remove(web);
+    swarm.pass(MINUTE);
+    assertThat(swarm.view().services()).isEmpty();
+    assertThat(containers()).isEqualTo(1);
+
+    swarm.cut(old.nodeId(), false);
+    swarm.pass(MINUTE);
+    assertThat(containers()).isZero();
+  }
+
+  @Test
   void aKeptTaskWaitsForItsNodeAndSaysWhy() {
     ServiceId web = create(2, new DisconnectPolicy.Keep());
     Task lost = swarm.running(web).get(0);

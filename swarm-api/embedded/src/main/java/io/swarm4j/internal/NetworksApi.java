@@ -138,7 +138,9 @@ record NetworksApi(Host engine) implements Networks {
                 + network.name()
                 + " is in use by "
                 + Guests.userOfNetwork(service)
-                + "; remove that first");
+                + (service.isRemoved()
+                    ? ", which is removed, but whose tasks have not ended yet; try again later"
+                    : "; remove that first"));
       }
     }
   }
