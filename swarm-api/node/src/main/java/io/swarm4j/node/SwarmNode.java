@@ -53,7 +53,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SwarmNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
-  private static final Duration START_LIMIT = Duration.ofSeconds(30);
 
   private final NodeSettings told;
   private final NodeDirectory directory;

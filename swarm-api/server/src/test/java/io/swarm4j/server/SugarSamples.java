@@ -16,6 +16,7 @@ import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /** Every kind of lambda and of a record's component; each method returns what they came to. */
+@SuppressWarnings("UnnecessaryLambda") // they are the subject
 final class SugarSamples {
   private final String secret = "private";
 
@@ -82,7 +83,8 @@ final class SugarSamples {
   }
 
   static Object identity() {
-    return constant() == constant();
+    Runnable first = constant();
+    return first.equals(constant());
   }
 
   private static Runnable constant() {

@@ -72,7 +72,7 @@ public final class Chronicle {
     Instant firstTime = sinceTime.equals(Instant.MAX) ? at : sinceTime;
     long mayWait = Math.max(LEAST, size / SIZE_PER_CHANGE);
     long waited = at.getEpochSecond() - last.first().getEpochSecond();
-    boolean due = waited > age.getSeconds() / TIME_PARTS;
+    boolean due = waited > age.toSeconds() / TIME_PARTS;
     if (last.weight() < Math.min(FULL, mayWait) && !due) {
       return new Chronicle(packed, batch, last, first, firstTime);
     }
