@@ -283,7 +283,7 @@ class ImagePullTest {
                 .credentials(image -> Optional.of(new RegistryCredentials.Login("me", "right")))
                 .build()) {
       assertThat(refused(create(wrong, tag)).toString())
-          .containsAnyOf("unauthorized", "basic auth");
+          .containsPattern("(?i)unauthorized|basic auth");
       assertThat(refused(create(right, registry + "/team/app:9")).toString()).contains("not found");
       stopRegistry();
       assertThat(refused(create(right, tag)).toString()).contains("refused");

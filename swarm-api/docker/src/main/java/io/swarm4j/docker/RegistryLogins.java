@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.github.dockerjava.api.model.AuthConfig;
 import io.swarm4j.model.Payload;
 import java.io.IOException;
@@ -30,7 +31,7 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
   List<AuthConfig> of(String image, @Nullable Payload given) {
     List<AuthConfig> logins = new ArrayList<>();
     if (given != null) {
-      parse(given).ifPresent(logins::add);
+      parse(given, image).ifPresent(logins::add);
     }
     own(image).ifPresent(logins::add);
     return logins;
@@ -39,19 +40,29 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
   private Optional<AuthConfig> own(String image) {
     return credentials
         .login(image)
-        .map(
-            login -> new AuthConfig().withUsername(login.username()).withPassword(login.password()))
+        .map(login -> blank(image).withUsername(login.username()).withPassword(login.password()))
         .or(() -> stored.find(image));
   }
 
+  /**
+   * A login for the registry of an image. The library would name Docker Hub, and an engine that
+   * keeps its images in containerd, as version 29 does, shows a login to the named registry only.
+   */
+  private static AuthConfig blank(String image) {
+    return new AuthConfig().withRegistryAddress(StoredLogins.registry(image));
+  }
+
   /** What stands in it is never told, not even where it goes wrong. */
-  private static Optional<AuthConfig> parse(Payload login) {
+  private static Optional<AuthConfig> parse(Payload login, String image) {
     try {
-      return Optional.of(JSON.readValue(login.bytes(), AuthConfig.class));
+      if (JSON.readTree(login.bytes()) instanceof ObjectNode fields) {
+        return Optional.of(JSON.readerForUpdating(blank(image)).readValue(fields));
+      }
     } catch (IOException malformed) {
-      LOG.warn("the login that came with a service is no JSON object, and is not used");
-      return Optional.empty();
+      // told below
     }
+    LOG.warn("the login that came with a service is no JSON object, and is not used");
+    return Optional.empty();
   }
 
   /** This machine's own as the header {@code X-Registry-Auth}; null if there is none. */
