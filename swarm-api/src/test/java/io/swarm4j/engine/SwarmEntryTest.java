@@ -283,12 +283,12 @@ class SwarmEntryTest {
     manager.init();
     SwarmNode node = node("w1");
     Requests requests = serve(node);
-    var drained =
+    var mistyped =
         requests.post(
             "/swarm/join",
-            "{\"Availability\":\"drain\",\"RemoteAddrs\":[\"x\"],\"JoinToken\":\"SWMTKN-1-a-b\"}");
-    assertThat(drained.status()).isEqualTo(400);
-    assertThat(drained.message()).contains("vailability");
+            "{\"Availability\":\"drian\",\"RemoteAddrs\":[\"x\"],\"JoinToken\":\"SWMTKN-1-a-b\"}");
+    assertThat(mistyped.status()).isEqualTo(400);
+    assertThat(mistyped.message()).contains("Availability", "drian");
     assertThat(requests.post("/swarm/join", "{\"RemoteAddrs\":[],\"JoinToken\":\"x\"}").message())
         .contains("RemoteAddrs");
     var joined =
