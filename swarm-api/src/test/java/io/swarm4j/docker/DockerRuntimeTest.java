@@ -575,6 +575,7 @@ class DockerRuntimeTest {
                 + "/$(grep -oP '\"Config\":\"\\K[^\"]+' "
                 + saved
                 + "/manifest.json)",
+            "rm -f " + saved + "/index.json " + saved + "/oci-layout", // with the former digest
             docker + " rmi " + image,
             "tar -C " + saved + " -c . | " + docker + " load"));
   }

@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.Event;
+import com.github.dockerjava.api.model.EventActor;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.HealthCallback;
@@ -196,14 +197,17 @@ public final class DockerRuntime implements Runtime {
   private final class Followed implements EngineWatch.Listener {
     @Override
     public void event(Event event) {
-      String id = event.getId();
+      EventActor actor = event.getActor();
+      String id = actor == null ? null : actor.getId();
+      if (actor == null || id == null) {
+        return;
+      }
       String action = Objects.requireNonNullElse(event.getAction(), "");
-      DockerContainer container = id == null ? null : byId.get(id);
+      DockerContainer container = byId.get(id);
       if (container == null) {
-        TaskId task =
-            event.getActor() == null ? null : GuestLabels.task(event.getActor().getAttributes());
+        TaskId task = GuestLabels.task(actor.getAttributes());
         GuestContainer guest = task == null ? null : guests.get(task);
-        if (id != null && guest != null) {
+        if (guest != null) {
           guest.heard(id, action);
         }
         return;
