@@ -50,7 +50,7 @@ final class KernelState {
   void replace(KernelConfig config) {
     ipsec.replace(encryption(config), EncryptionTable.of(config, port(config)));
     replaceDevices(config.overlays(), port(config));
-    ip(strays(config).stream().map(Stray::cure).toList());
+    connect(config.tasks(), config);
     nft(namespace, NatTable.ofHost(config).create(true));
     NatTable ipv6 = NatTable.ofHostIpv6(config);
     if (!ipv6.isEmpty()) {
@@ -134,7 +134,7 @@ final class KernelState {
       session.apply(changes);
     }
     changeHostIpv6(NatTable.ofHostIpv6(before), NatTable.ofHostIpv6(after));
-    changeTasks(before.tasks(), after.tasks());
+    connect(changeTasks(before.tasks(), after.tasks()), after);
     removeDevices(before.overlays(), after.overlays());
     ipsec.end(last, next, table, nextTable);
   }
@@ -146,7 +146,8 @@ final class KernelState {
     }
   }
 
-  private void changeTasks(List<LocalTask> before, List<LocalTask> after) {
+  /** Returns those that are new. */
+  private List<LocalTask> changeTasks(List<LocalTask> before, List<LocalTask> after) {
     Map<String, LocalTask> old = new LinkedHashMap<>();
     before.forEach(task -> old.put(task.id(), task));
     Set<String> gone = new HashSet<>(old.keySet());
@@ -154,10 +155,12 @@ final class KernelState {
     gone.forEach(this::forget);
     Map<List<VirtualService>, Map<List<VirtualService>, List<String>>> worked =
         new IdentityHashMap<>();
+    List<LocalTask> added = new ArrayList<>();
     for (LocalTask task : after) {
       LocalTask known = old.get(task.id());
       if (known == null || !known.namespace().equals(task.namespace())) {
         replaceTask(task);
+        added.add(task);
       } else if (known.services() != task.services()) {
         List<String> changes =
             worked
@@ -173,6 +176,7 @@ final class KernelState {
         }
       }
     }
+    return added;
   }
 
   private static List<String> changes(LocalTask before, LocalTask after) {
@@ -316,10 +320,25 @@ final class KernelState {
   }
 
   private Links links(NetworkNamespace where) {
-    return Links.parse(commands.run(where.command("ip", "addr", "show"), ""));
+    return Links.parse(commands.run(where.command("ip", "-d", "addr", "show"), ""));
   }
 
-  /** The interfaces of tasks that are not on the bridges of their overlays. */
+  /** Puts the interfaces of tasks on the bridges of their overlays. */
+  private void connect(List<LocalTask> tasks, KernelConfig config) {
+    if (tasks.isEmpty()) {
+      return;
+    }
+    Links host = links(namespace);
+    for (LocalTask task : tasks) {
+      inTask(
+          task,
+          () ->
+              Stray.find(host, links(task.namespace()), task, config)
+                  .forEach(stray -> ip(stray.cure())));
+    }
+  }
+
+  /** The interfaces of tasks that are not on the bridges of their overlays as they should be. */
   private List<Stray> strays(KernelConfig config) {
     Links host = links(namespace);
     List<Stray> found = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The network devices of one namespace, as {@code ip addr show} lists them. */
+/** The network devices of one namespace, as {@code ip -d addr show} lists them. */
 record Links(List<Link> all) {
   /** {@code 57: veth1@if56: <BROADCAST,UP> mtu 1450 … master s4jb4097 …}. */
   private static final Pattern HEADER =
@@ -31,9 +31,17 @@ record Links(List<Link> all) {
    * @param index its number in the namespace
    * @param peer the number of its other end in that one's namespace; 0 if it has none elsewhere
    * @param master the bridge that it is on; empty if none
+   * @param hairpin whether that bridge sends packets back to it that came from it
    * @param addresses with the lengths of their prefixes
    */
-  record Link(int index, String name, int peer, boolean up, String master, List<String> addresses) {
+  record Link(
+      int index,
+      String name,
+      int peer,
+      boolean up,
+      String master,
+      boolean hairpin,
+      List<String> addresses) {
     Link {
       addresses = List.copyOf(addresses);
     }
@@ -69,6 +77,7 @@ record Links(List<Link> all) {
         header.group(3) == null ? 0 : Integer.parseInt(header.group(3)),
         List.of(header.group(4).split(",")).contains("UP"),
         master.find() ? master.group(1) : "",
+        block.contains(" hairpin on "),
         ADDRESS.matcher(block).results().map(each -> each.group(1)).toList());
   }
 

@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The host's end of a task's interface that is not on the bridge of its overlay: it loses its place
- * there when somebody deletes the bridge, and does not get it back with a new one.
+ * The host's end of a task's interface that is not on the bridge of its overlay in hairpin mode.
+ *
+ * <p>It loses its place there when somebody deletes the bridge, and does not get it back with a new
+ * one. An engine puts it there without that mode, in which case a task that calls a published port
+ * of its own node gets no answer whenever it is chosen itself.
  */
 record Stray(String task, Link interfaceOfHost, Overlay overlay) {
 
@@ -25,7 +28,7 @@ record Stray(String task, Link interfaceOfHost, Overlay overlay) {
       if (end != null) {
         config.overlays().stream()
             .filter(overlay -> link.hasAddressOf(overlay.subnet()))
-            .filter(overlay -> !end.master().equals(overlay.bridge()))
+            .filter(overlay -> !end.master().equals(overlay.bridge()) || !end.hairpin())
             .forEach(overlay -> found.add(new Stray(task.id(), end, overlay)));
       }
     }
@@ -33,14 +36,16 @@ record Stray(String task, Link interfaceOfHost, Overlay overlay) {
   }
 
   Difference difference() {
-    return new Difference(
-        "bridge of " + interfaceOfHost.name() + ", an interface of task " + task,
-        overlay.bridge(),
-        interfaceOfHost.master());
+    String place = interfaceOfHost.name() + ", an interface of task " + task;
+    return interfaceOfHost.master().equals(overlay.bridge())
+        ? new Difference("hairpin mode of " + place, "on", "off")
+        : new Difference("bridge of " + place, overlay.bridge(), interfaceOfHost.master());
   }
 
-  /** The {@code ip} command that puts it where it belongs. */
-  String cure() {
-    return "link set " + interfaceOfHost.name() + " master " + overlay.bridge() + " up";
+  /** The {@code ip} commands that put it where it belongs. */
+  List<String> cure() {
+    String set = "link set " + interfaceOfHost.name();
+    return List.of(
+        set + " master " + overlay.bridge() + " up", set + " type bridge_slave hairpin on");
   }
 }
