@@ -48,6 +48,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -343,6 +344,21 @@ class KernelDockerTest {
     everyNodeAnswers(5000);
   }
 
+  @Test
+  void aContainerReachesItselfByAPublishedPortOfEveryNode() {
+    run(web("alone").withEndpoint(publish(PortSpec.ingress(5011, 80))));
+    try {
+      for (Host host : HOSTS.all()) {
+        String name = get(host, 5011);
+        assertThat(in("alone", 1, "curl -sS -m 5 http://" + host.address() + ":5011/"))
+            .as(host.name())
+            .isEqualTo(name);
+      }
+    } finally {
+      remove("alone");
+    }
+  }
+
   private static void everyNodeAnswers(int port) {
     for (Host host : HOSTS.all()) {
       get(host, port); // it has time to open the port
@@ -468,6 +484,39 @@ class KernelDockerTest {
         .as("not on the ingress network")
         .hasSize(1);
     remove("hermit");
+  }
+
+  @Test
+  void anInternalNetworkLeadsNowhereButATaskWithAnotherGetsOut() {
+    swarm
+        .networks()
+        .create(
+            NetworkSpecBuilder.builder()
+                .name("a-vault")
+                .internal(true)
+                .pools(List.of(IpPool.of("10.0.6.0/24")))
+                .build());
+    run(placed("safe", "w1", "a-vault"));
+    run(placed("clerk", "w2", "a-vault", "backend"));
+    try {
+      String outside = "curl -sS -m 2 http://" + HOSTS.host(0).address() + ":5000/";
+
+      assertThat(answers("clerk", 1, "http://safe/", 1)).containsExactly("safe-1");
+      assertThat(answers("safe", 1, "http://clerk/", 1)).containsExactly("clerk-1");
+      assertThat(in("clerk", 1, outside)).startsWith("balance-");
+      assertThatThrownBy(() -> in("safe", 1, outside)).hasMessageContaining("curl: (");
+    } finally {
+      remove("safe");
+      remove("clerk");
+    }
+  }
+
+  private static ServiceSpec placed(String name, String node, String... networks) {
+    ServiceSpec spec = web(name);
+    return spec.withTask(
+        spec.task()
+            .withNetworks(Stream.of(networks).map(NetworkAttachmentSpec::of).toList())
+            .withPlacement(Placement.constrained("node.hostname == " + node)));
   }
 
   @Test

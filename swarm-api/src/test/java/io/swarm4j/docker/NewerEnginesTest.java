@@ -4,112 +4,63 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.swarm4j.agent.Container;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
-import io.swarm4j.engine.http.HttpLimits;
-import io.swarm4j.engine.http.HttpServer;
-import io.swarm4j.engine.http.Listen;
-import io.swarm4j.engine.http.Outlet;
-import io.swarm4j.engine.http.Request;
-import io.swarm4j.engine.http.Response;
+import io.swarm4j.docker.RecordedEngine.Version;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.MountBuilder;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * What engines of versions 28 and 29 are told, which choose link-layer addresses at random, know a
- * second interval of health checks, and speak no versions before 1.24 and 1.44 of their API. What
- * they say of themselves and of an image was recorded from version 28.5.2, and shortened; version
- * 29 differs from that here only in the versions of its API.
+ * Engines of versions 28 and 29, which choose link-layer addresses at random, know a second
+ * interval of health checks, protect their networks, and leave old fields out of their answers.
  */
 @Timeout(60)
 class NewerEnginesTest {
-  private static final ObjectMapper JSON = new ObjectMapper();
-  private static final String ID = "c0ffee".repeat(10) + "cafe";
+  private static final Overlay OVERLAY =
+      new Overlay(4097, Subnet.parse("10.7.0.0/24"), Ip.parse("10.7.0.254"), List.of());
+  private static final ContainerNetworking BRIDGE = task -> Attachments.on("bridge");
 
   @TempDir Path dir;
 
-  private final Map<String, JsonNode> told = new ConcurrentHashMap<>();
+  private RecordedEngine engine;
+  private DockerRuntime runtime;
 
-  private CompletionStage<Response> answer(Request request, String newest, String oldest) {
-    String path = request.path().replaceFirst("^/v[0-9.]+", "");
-    if (!request.path().equals("/_ping")
-        && version(request.path().replaceFirst("^/v([0-9.]+)/.*", "$1")) < version(oldest)) {
-      String text = "{\"message\":\"client version is too old\"}";
-      return CompletableFuture.completedFuture(json(400, text));
+  @AfterEach
+  void close() {
+    if (runtime != null) {
+      runtime.detach();
     }
-    if (request.body().length > 0) {
-      try {
-        told.put(path, JSON.readTree(request.body()));
-      } catch (IOException malformed) {
-        throw new UncheckedIOException(malformed);
-      }
-    }
-    if (told.containsKey(path)
-        && told.get(path).findValue("Subpath") != null
-        && version(request.segments().get(0).substring(1)) < 45) {
-      String text = "{\"message\":\"VolumeOptions.Subpath needs API v1.45 or newer\"}";
-      return CompletableFuture.completedFuture(json(400, text));
-    }
-    Response response =
-        switch (path) {
-          case "/_ping" -> json(200, "").withHeader("Api-Version", newest);
-          case "/info" -> recorded("info.json");
-          case "/events" ->
-              new Response.Streamed(200, Map.of("Content-Type", "application/json"), sink -> {});
-          case "/images/app/json" -> recorded("image.json");
-          case "/containers/create" -> json(201, "{\"Id\":\"" + ID + "\",\"Warnings\":[]}");
-          case "/containers/json" -> json(200, "[]");
-          default -> json(404, "{\"message\":\"page not found\"}");
-        };
-    return CompletableFuture.completedFuture(response);
-  }
-
-  private static Response recorded(String file) {
-    try (InputStream in = NewerEnginesTest.class.getResourceAsStream("engine-28/" + file)) {
-      return Response.of(200, "application/json", in.readAllBytes());
-    } catch (IOException unreadable) {
-      throw new UncheckedIOException(unreadable);
-    }
-  }
-
-  private static int version(String text) {
-    return Integer.parseInt(text.replaceFirst("^1\\.", ""));
-  }
-
-  private static Response json(int status, String text) {
-    return Response.of(status, "application/json", text.getBytes(StandardCharsets.UTF_8));
+    engine.close();
   }
 
   @ParameterizedTest
-  @CsvSource({"1.51, 1.24", "1.52, 1.44"})
+  @EnumSource
   @Feature("U02")
-  void containersGetTheAddressThatOtherNodesSendToOnEachNetwork(String newest, String oldest)
-      throws Exception {
+  void containersGetTheAddressThatOtherNodesSendToOnEachNetwork(Version version) throws Exception {
+    engine = new RecordedEngine(dir, version);
     Ip address = Ip.parse("10.7.0.5");
     Ip second = Ip.parse("10.8.0.6");
     ContainerNetworking overlay =
@@ -128,7 +79,7 @@ class NewerEnginesTest {
         new HealthCheck(
             new HealthCheck.Probe.Shell("true"), null, null, 0, null, Duration.ofSeconds(1));
 
-    JsonNode created = create(ContainerSpec.of("app").withHealth(health), overlay, newest, oldest);
+    JsonNode created = create(ContainerSpec.of("app").withHealth(health), overlay);
 
     assertThat(created.at("/MacAddress").asText()).isEqualTo("02:42:0a:07:00:05");
     assertThat(created.at("/NetworkingConfig/EndpointsConfig/over/IPAMConfig/IPv4Address"))
@@ -139,18 +90,20 @@ class NewerEnginesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1.51, 1.24", "1.52, 1.44"})
-  void aPartOfAVolumeIsAskedForInAVersionThatHasIt(String newest, String oldest) throws Exception {
+  @EnumSource
+  void aPartOfAVolumeIsAskedForInAVersionThatHasIt(Version version) throws Exception {
+    engine = new RecordedEngine(dir, version);
     ContainerSpec spec =
         ContainerSpec.of("app").withMounts(List.of(Mount.volume("data", "/data").withSubpath("a")));
 
-    JsonNode created = create(spec, task -> Attachments.on("bridge"), newest, oldest);
+    JsonNode created = create(spec, BRIDGE);
 
     assertThat(created.at("/HostConfig/Mounts/0/VolumeOptions/Subpath").asText()).isEqualTo("a");
   }
 
   @Test
   void optionsOfBindsAndOfTmpfsReachTheEngine() throws Exception {
+    engine = new RecordedEngine(dir, Version.V28);
     Mount bind = Mount.bind("/srv", "/srv").withOptions(List.of("NonRecursive"));
     Mount tmpfs =
         MountBuilder.builder()
@@ -160,7 +113,7 @@ class NewerEnginesTest {
             .build();
     ContainerSpec spec = ContainerSpec.of("app").withMounts(List.of(bind, tmpfs));
 
-    JsonNode created = create(spec, task -> Attachments.on("bridge"), "1.51", "1.24");
+    JsonNode created = create(spec, BRIDGE);
 
     assertThat(created.at("/HostConfig/Mounts/0/BindOptions/NonRecursive").asBoolean()).isTrue();
     assertThat(created.at("/HostConfig/Mounts/1/TmpfsOptions/Options")).hasToString("[[\"exec\"]]");
@@ -168,41 +121,91 @@ class NewerEnginesTest {
 
   @Test
   void anEngineThatWouldMountTheWholeVolumeGetsNoContainer() {
+    engine = new RecordedEngine(dir, 41, 12);
     ContainerSpec spec =
         ContainerSpec.of("app").withMounts(List.of(Mount.volume("data", "/data").withSubpath("a")));
 
-    assertThatThrownBy(() -> create(spec, task -> Attachments.on("bridge"), "1.41", "1.12"))
+    assertThatThrownBy(() -> create(spec, BRIDGE))
         .hasMessageContaining("mount /data: a subpath needs Docker Engine 26 or newer");
-    assertThat(told).isEmpty();
+    assertThat(engine.told()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aContainerRunsAndItsEndIsHeard(Version version) throws Exception {
+    engine = new RecordedEngine(dir, version);
+    Container container = connect(BRIDGE).create(TestTask.of(ContainerSpec.of("app")).context());
+    await(container.prepare());
+
+    ContainerStatus status = await(container.start());
+    assertThat(status.pid()).isPositive();
+    assertThat(status.address()).isEqualTo(Ip.parse("10.7.0.5"));
+
+    engine.endContainer();
+    assertThat(await(container.exit()).code()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theContainerOfAnEarlierLifeIsTakenOver(Version version) throws Exception {
+    engine = new RecordedEngine(dir, version);
+
+    List<Container> found = await(connect(BRIDGE).recover());
+
+    assertThat(found).extracting(Container::task).hasToString("[0123456789abcdefghijklmno]");
+    engine.endContainer();
+    assertThat(await(found.get(0).exit()).code()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aNetworkFromTheTimeOfAnOlderEngineIsMadeAnewAndLetsEverythingIn(Version version) {
+    engine = new RecordedEngine(dir, version);
+
+    assertThat(provideNetwork().at("/Options/com.docker.network.bridge.gateway_mode_ipv4").asText())
+        .isEqualTo("nat-unprotected");
+  }
+
+  @Test
+  void aNetworkFromTheTimeOfAnOlderEngineStaysWhileContainersRunOnIt() {
+    engine = new RecordedEngine(dir, Version.V29);
+    engine.useNetwork();
+
+    assertThat(provideNetwork()).isNull();
+  }
+
+  @Test
+  void anOlderEngineKeepsItsNetwork() {
+    engine = new RecordedEngine(dir, 41, 12);
+
+    assertThat(provideNetwork()).isNull();
+  }
+
+  /** What the engine is told of a new network; null if it is told nothing. */
+  private JsonNode provideNetwork() {
+    try (EngineConnection connection =
+        EngineConnection.open(engine.address(), Duration.ofSeconds(30))) {
+      new EngineNetworks(connection).provide("over", OVERLAY, 1450);
+    }
+    return engine.told().get("/networks/create");
   }
 
   /** What the engine is told of a task's container. */
-  private JsonNode create(
-      ContainerSpec spec, ContainerNetworking networking, String newest, String oldest)
-      throws Exception {
-    Path socket = dir.resolve("engine.sock");
-    RealTime time = new RealTime();
-    try (HttpServer engine =
-            HttpServer.start(
-                "recorded",
-                time,
-                List.of(new Listen.Unix(socket)),
-                HttpLimits.DEFAULT,
-                request -> answer(request, newest, oldest),
-                Outlet.NONE);
-        DockerRuntime runtime =
-            DockerRuntime.builder(time, "newer")
-                .engine(EngineAddress.of("unix://" + socket))
-                .networking(networking)
-                .build()) {
-      assertThat(engine.addresses()).hasSize(1);
-      runtime
-          .create(TestTask.of(spec).context())
-          .prepare()
-          .toCompletableFuture()
-          .get(30, TimeUnit.SECONDS);
-      runtime.detach();
-      return told.get("/containers/create");
-    }
+  private JsonNode create(ContainerSpec spec, ContainerNetworking networking) throws Exception {
+    await(connect(networking).create(TestTask.of(spec).context()).prepare());
+    return engine.told().get("/containers/create");
+  }
+
+  private DockerRuntime connect(ContainerNetworking networking) {
+    runtime =
+        DockerRuntime.builder(new RealTime(), "newer")
+            .engine(engine.address())
+            .networking(networking)
+            .build();
+    return runtime;
+  }
+
+  private static <T> T await(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
   }
 }

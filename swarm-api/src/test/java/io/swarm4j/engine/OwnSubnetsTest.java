@@ -96,6 +96,17 @@ class OwnSubnetsTest {
   }
 
   @Test
+  void anInternalNetworkIsMadeWithAWarningThatItIsolatesNobodyHere() {
+    String file = "services: {web: {image: wait}}\nnetworks: {default: {internal: true}}";
+    Stack stack = ComposeFile.read("stack.yml", file, ComposeOptions.of("vault"));
+
+    assertThat(swarm.stacks().deploy(stack).warnings())
+        .singleElement()
+        .asString()
+        .startsWith("network vault_default is internal, but the user-space data plane cannot");
+  }
+
+  @Test
   void theNetworkOfAStackGetsASubnetThatCanBeCarriedInstead() {
     Stack stack =
         ComposeFile.read(

@@ -1,16 +1,12 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.model.Network;
-import com.github.dockerjava.api.model.Network.Ipam;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Reason;
-import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
@@ -19,7 +15,6 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,18 +26,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Brings containers onto the overlays of a {@link KernelNode}: one bridge network of the engine for
  * each, on the bridge that the data plane has made, as long as a task is on it.
  */
 final class KernelNetworking implements ContainerNetworking {
-  private static final Logger LOG = LoggerFactory.getLogger(KernelNetworking.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  private final EngineConnection engine;
+  private final EngineNetworks networks;
   private final CompletableFuture<KernelNode> node;
   private final Map<TaskId, Set<String>> used = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
@@ -53,7 +45,7 @@ final class KernelNetworking implements ContainerNetworking {
    * @param engine the connection of the runtime whose containers come onto them
    */
   KernelNetworking(EngineConnection engine, CompletableFuture<KernelNode> node) {
-    this.engine = engine;
+    this.networks = new EngineNetworks(engine);
     this.node = node;
   }
 
@@ -100,68 +92,9 @@ final class KernelNetworking implements ContainerNetworking {
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
     used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
     try {
-      if (isThere(name, overlay)) {
-        return;
-      }
-      List<Ipam.Config> ranges = new ArrayList<>();
-      ranges.add(range(overlay.subnet(), overlay.address()));
-      Subnet ipv6 = overlay.ipv6();
-      if (ipv6 != null) {
-        ranges.add(range(ipv6, ipv6.address()));
-      }
-      engine
-          .calls()
-          .createNetworkCmd()
-          .withName(name)
-          .withDriver("bridge")
-          .withEnableIpv6(ipv6 != null)
-          .withIpam(new Ipam().withConfig(ranges))
-          .withOptions(options(overlay, mtu))
-          .withLabels(Map.of(KernelDocker.NETWORK_LABEL, "network"))
-          .exec();
+      networks.provide(name, overlay, mtu);
     } catch (DockerException refused) {
       throw failure("cannot make the network " + name + ": " + refused.getMessage());
-    }
-  }
-
-  /**
-   * Engines from version 28 on are told to let everything in: what reaches a container is decided
-   * by the data plane, and their newer firewall leaves no place to others.
-   */
-  private Map<String, String> options(Overlay overlay, int mtu) {
-    Map<String, String> options = new LinkedHashMap<>();
-    options.put("com.docker.network.bridge.name", overlay.bridge());
-    options.put("com.docker.network.bridge.enable_ip_masquerade", "false");
-    options.put("com.docker.network.driver.mtu", Integer.toString(mtu));
-    if (engine.speaks(1, 48)) {
-      options.put("com.docker.network.bridge.gateway_mode_ipv4", "nat-unprotected");
-      options.put("com.docker.network.bridge.gateway_mode_ipv6", "nat-unprotected");
-    }
-    return options;
-  }
-
-  private static Ipam.Config range(Subnet subnet, Ip gateway) {
-    return new Ipam.Config()
-        .withSubnet(subnet.first() + "/" + subnet.prefix())
-        .withGateway(gateway.toString());
-  }
-
-  /** An earlier life of the node may have left it, with other addresses of the node. */
-  private boolean isThere(String name, Overlay overlay) {
-    try {
-      Network present = engine.calls().inspectNetworkCmd().withNetworkId(name).exec();
-      List<String> gateways =
-          present.getIpam().getConfig().stream().map(Ipam.Config::getGateway).toList();
-      Subnet ipv6 = overlay.ipv6();
-      boolean same =
-          gateways.contains(overlay.address().toString())
-              && (ipv6 == null || gateways.contains(ipv6.address().toString()));
-      if (!same) {
-        engine.calls().removeNetworkCmd(name).exec();
-      }
-      return same;
-    } catch (NotFoundException absent) {
-      return false;
     }
   }
 
@@ -174,8 +107,8 @@ final class KernelNetworking implements ContainerNetworking {
   }
 
   @Override
-  public synchronized void adopted(TaskId task, long pid, Set<String> networks) {
-    Set<String> ours = new TreeSet<>(networks);
+  public synchronized void adopted(TaskId task, long pid, Set<String> names) {
+    Set<String> ours = new TreeSet<>(names);
     ours.removeIf(name -> !name.startsWith(KernelDocker.NETWORK_PREFIX));
     used.put(task, ours);
     if (pid > 0 && !ours.isEmpty()) {
@@ -188,20 +121,7 @@ final class KernelNetworking implements ContainerNetworking {
     node.thenAccept(present -> present.ended(task));
     unused.addAll(Objects.requireNonNullElse(used.remove(task), Set.of()));
     used.values().forEach(unused::removeAll);
-    unused.removeIf(this::isRemoved);
-  }
-
-  /** What stays, since the engine still uses it or does not answer, is tried with the next task. */
-  private boolean isRemoved(String name) {
-    try {
-      engine.calls().removeNetworkCmd(name).exec();
-      return true;
-    } catch (NotFoundException absent) {
-      return true;
-    } catch (RuntimeException stays) {
-      LOG.debug("The network {} stays", name, stays);
-      return false;
-    }
+    unused.removeIf(networks::remove); // what stays is tried with the next task
   }
 
   private static TaskFailure failure(String detail) {

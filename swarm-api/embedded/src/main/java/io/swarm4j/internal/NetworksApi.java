@@ -53,6 +53,7 @@ record NetworksApi(Host engine) implements Networks {
           if (!usable.equals(spec)) {
             LOG.warn(NetworkSurroundings.otherSubnet(spec));
           }
+          surroundings.shortfall(spec).ifPresent(LOG::warn);
           return tx.put(Network.create(engine.ids().network(), usable));
         });
   }

@@ -145,6 +145,7 @@ final class StackDeployment {
     if (!spec.equals(wanted)) {
       warnings.add(NetworkSurroundings.otherSubnet(wanted));
     }
+    surroundings.shortfall(spec).ifPresent(warnings::add);
     Network present = tx.networkNamed(spec.name());
     if (present != null) {
       boolean otherSubnet = present.spec().equals(wanted.withPools(List.of()));

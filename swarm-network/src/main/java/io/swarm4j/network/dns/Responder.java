@@ -110,7 +110,9 @@ final class Responder {
     String name = query.name();
     Answer answer = name == null ? null : zone.answer(name, query.type(), networks);
     if (answer == null) {
-      return forwards.getAsBoolean() ? null : Answer.nothing(Wire.NAME_ERROR, 0);
+      return forwards.getAsBoolean() && !zone.areInternal(networks)
+          ? null
+          : Answer.nothing(Wire.NAME_ERROR, 0);
     }
     if (answer.code() == Wire.NO_ERROR) {
       if (tables.size() == MOST_VIEWPOINTS) {

@@ -35,6 +35,15 @@ final class Zone {
     return discovery.state().revision();
   }
 
+  /** Whether an asker on these networks has no way out, which a question would be, too. */
+  boolean areInternal(List<NetworkId> networks) {
+    State state = discovery.state();
+    return !networks.isEmpty()
+        && networks.stream()
+            .map(state::network)
+            .allMatch(network -> network != null && network.spec().internal());
+  }
+
   /** The answer to a question; null if the name is none of the swarm's. */
   @Nullable Answer answer(String name, int type, List<NetworkId> networks) {
     Ip address = ReverseName.parse(name);

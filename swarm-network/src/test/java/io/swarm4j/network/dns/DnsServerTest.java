@@ -7,6 +7,7 @@ import io.netty.handler.codec.dns.DnsRecordType;
 import io.netty.handler.codec.dns.DnsResponseCode;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Service;
 import io.swarm4j.network.allocator.TestSwarm;
 import io.swarm4j.testing.FuzzTest;
@@ -97,6 +98,23 @@ class DnsServerTest {
       Dig.Reply reply = Dig.udp(address, here, query);
       assertThat(reply.data()).hasSize(3);
       assertThat(Dig.tcp(address, query).data()).hasSize(3);
+    }
+  }
+
+  @Test
+  void othersNamesAreNotAskedForWhoIsOnInternalNetworksAlone() throws Exception {
+    Network vault =
+        swarm.network(NetworkSpecBuilder.builder().name("vault").internal(true).build());
+    InetSocketAddress upstream = listen(server, List.of(backend.id()));
+    byte[] query = Dig.query("tasks.web.", DnsRecordType.A, 1400);
+    try (DnsServer local = server(List.of(upstream))) {
+      InetSocketAddress address = listen(local, List.of(vault.id()));
+      assertThat(Dig.udp(address, here, query).code()).isEqualTo(DnsResponseCode.NXDOMAIN);
+      assertThat(Dig.tcp(address, query).code()).isEqualTo(DnsResponseCode.NXDOMAIN);
+    }
+    try (DnsServer local = server(List.of(upstream))) {
+      InetSocketAddress address = listen(local, List.of(vault.id(), swarm.overlay("open").id()));
+      assertThat(Dig.udp(address, here, query).data()).hasSize(3);
     }
   }
 

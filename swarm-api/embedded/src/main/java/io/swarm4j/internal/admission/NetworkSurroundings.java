@@ -10,6 +10,7 @@ import io.swarm4j.network.ipam.SubnetConflicts;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,17 @@ public record NetworkSurroundings(
         + ": the user-space data plane cannot carry subnet "
         + wanted.pools().get(0).subnet()
         + "; the network gets the next free one";
+  }
+
+  /** What the author of a network should know who asks for more than its data plane does. */
+  public Optional<String> shortfall(NetworkSpec spec) {
+    return spec.internal() && !carried.isEmpty()
+        ? Optional.of(
+            "network "
+                + spec.name()
+                + " is internal, but the user-space data plane cannot keep its tasks from reaching"
+                + " the outside; the kernel's data plane does")
+        : Optional.empty();
   }
 
   /** Elsewhere the addresses of its tasks are those of other machines, and names led there. */

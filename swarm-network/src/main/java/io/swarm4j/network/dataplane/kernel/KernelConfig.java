@@ -103,6 +103,7 @@ public record KernelConfig(
    * @param ipv6 the same of IPv6, with the length of the prefix; null if it has none
    * @param remotes whoever is on it at other nodes, in the order of their addresses
    * @param encrypted whether packets between nodes are
+   * @param internal whether it leads nowhere else; up to whoever gives tasks their routes
    */
   public record Overlay(
       int vni,
@@ -110,10 +111,22 @@ public record KernelConfig(
       Ip address,
       @Nullable Subnet ipv6,
       List<Remote> remotes,
-      boolean encrypted) {
+      boolean encrypted,
+      boolean internal) {
     /** Copies the list, and sorts it. */
     public Overlay {
       remotes = remotes.stream().sorted(Comparator.comparing(Remote::address)).toList();
+    }
+
+    /** One that is not internal. */
+    public Overlay(
+        int vni,
+        Subnet subnet,
+        Ip address,
+        @Nullable Subnet ipv6,
+        List<Remote> remotes,
+        boolean encrypted) {
+      this(vni, subnet, address, ipv6, remotes, encrypted, false);
     }
 
     /** One of IPv4 alone that is not encrypted. */

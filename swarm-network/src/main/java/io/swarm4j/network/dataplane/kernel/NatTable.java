@@ -2,6 +2,7 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
@@ -63,6 +64,21 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   private static final String HERE = "here";
   private static final String SUBNETS = "subnets";
 
+  /** Pairs of an overlay's bridge and itself: nft cannot compare the two interfaces of a packet. */
+  private static final String WITHIN = "within";
+
+  /**
+   * Keeps overlays apart from each other and from machines that route to their subnets. Replies,
+   * and what published ports lead to, come in.
+   */
+  private static final List<String> ISOLATION =
+      List.of(
+          "oifname != \"s4jb*\" accept",
+          "iifname . oifname @" + WITHIN + " accept",
+          "ct state established,related accept",
+          "ct status dnat accept",
+          "drop");
+
   /** A published port led to a task: if elsewhere, its replies have to come back through here. */
   private static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
 
@@ -108,7 +124,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     }
   }
 
-  /** A host's table: published ports, and whose source address has to be replaced. */
+  /** A host's table: published ports, overlays, and whose source address has to be replaced. */
   static NatTable ofHost(KernelConfig config) {
     Elements found = new Elements(Family.V4);
     for (PublishedPort port : config.published()) {
@@ -125,17 +141,17 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     }
     config.tasksHere().forEach(ip -> found.put(HERE, ip.toString(), ""));
     for (Overlay overlay : config.overlays()) {
-      found.put(SUBNETS, overlay.subnet().first() + "/" + overlay.subnet().prefix(), "");
+      found.addOverlay(overlay, overlay.subnet());
     }
     return found.table();
   }
 
-  /** A host's table of IPv6: whose source address has to be replaced; empty if that is nobody's. */
+  /** A host's table of IPv6: the overlays that have such addresses; empty if none has. */
   static NatTable ofHostIpv6(KernelConfig config) {
     Elements found = new Elements(Family.V6);
     for (Overlay overlay : config.overlays()) {
       if (overlay.ipv6() != null) {
-        found.put(SUBNETS, overlay.ipv6().first() + "/" + overlay.ipv6().prefix(), "");
+        found.addOverlay(overlay, overlay.ipv6());
       }
     }
     return found.table();
@@ -187,6 +203,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       byMap.computeIfAbsent(map, name -> new TreeMap<>()).put(key, value);
     }
 
+    void addOverlay(Overlay overlay, Subnet subnet) {
+      put(SUBNETS, subnet.first() + "/" + subnet.prefix(), "");
+      put(WITHIN, "\"" + overlay.bridge() + "\" . \"" + overlay.bridge() + "\"", "");
+    }
+
     void add(Kind kind, String key, List<String> endpoints) {
       if (endpoints.isEmpty()) {
         return;
@@ -227,6 +248,9 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     }
     masked.add(family.word + LEAVES);
     createHook("postrouting", 90, masked, commands);
+    add("set", WITHIN, " { type ifname . ifname; }", commands);
+    add("chain", "isolate", " { type filter hook forward priority 0; policy accept; }", commands);
+    ISOLATION.forEach(rule -> add("rule", "isolate", " " + rule, commands));
   }
 
   private void createPublished(List<String> commands) {

@@ -164,7 +164,13 @@ final class Overlays {
             });
     return new Part(
         new Overlay(
-            network.vni(), pool(network, own), own, ipv6, remotes, network.spec().encrypted()),
+            network.vni(),
+            pool(network, own),
+            own,
+            ipv6,
+            remotes,
+            network.spec().encrypted(),
+            network.spec().internal()),
         present);
   }
 

@@ -199,6 +199,7 @@ class KernelPlaneTest {
             "IPv6 address of s4jb4097",
             "entry of s4jx4097 for " + B6,
             "nftables of the host for IPv6, subnets fd00::/64",
+            "nftables of the host for IPv6, within \"s4jb4097\" . \"s4jb4097\"",
             "nftables of task 10.0.9.3 for IPv6, vip " + VIP6);
     assertThat(diagnose(0, false)).isEmpty();
     assertThat(hosts.answers("a", VIP6, 80, 4)).containsExactly("a", "b");
@@ -238,6 +239,78 @@ class KernelPlaneTest {
         v4.published(),
         v4.tasksHere(),
         List.of(new LocalTask(task.id(), task.namespace(), services)));
+  }
+
+  @Test
+  void anOverlayIsReachedNeitherFromAnotherNorByARouteToIt() throws Exception {
+    KernelConfig one = config(2, 0, List.of(A));
+    Ip gateway = Ip.parse("10.0.8.101");
+    Overlay other = new Overlay(VNI + 1, Subnet.parse("10.0.8.0/24"), gateway, List.of());
+    List<Overlay> both = List.of(one.overlays().get(0), other);
+    apply(0, new KernelConfig(2, both, one.published(), one.tasksHere(), one.tasks()));
+    hosts.task("c", "h1", other.bridge(), Ip.parse("10.0.8.3"), gateway);
+    hosts.run("ext", "ip", "route", "add", SUBNET.toString(), "via", "10.77.0.1");
+
+    for (String client : List.of("c", "ext")) {
+      assertThat(hosts.get(client, "10.77.0.1", 8080)).as(client).isEqualTo("a");
+      assertThat(hosts.get(client, A, 80)).as(client).isEqualTo("refused");
+    }
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
+  void aTaskReachesItselfByAPublishedPortOfItsOwnNode() throws Exception {
+    serve(2, A);
+    assertThat(hosts.get("a", "10.77.0.1", 8080)).isEqualTo("a");
+
+    hosts.run("h1", "bridge", "link", "set", "dev", "va", "hairpin", "off");
+    assertThat(diagnose(0, true))
+        .containsExactly(
+            new Difference("hairpin mode of va, an interface of task 10.0.9.3", "on", "off"));
+    assertThat(hosts.get("a", "10.77.0.1", 8080)).as("after a repair").isEqualTo("a");
+  }
+
+  @Test
+  void trafficPassesTheNftablesFirewallOfAnEngineWhoseNetworksAreUnprotected() throws Exception {
+    engineFirewall("accept");
+    serve(2, A, B);
+
+    assertThat(hosts.answers("a", VIP, 80, 4)).containsExactly("a", "b");
+    for (String client : List.of("ext", "h1", "a")) {
+      assertThat(hosts.answers(client, "10.77.0.1", 8080, 4)).containsExactly("a", "b");
+    }
+    assertThat(diagnose(0, false)).isEmpty();
+
+    engineFirewall("drop");
+    assertThat(hosts.get("ext", "10.77.0.1", 8080)).as("if protected").isEqualTo("refused");
+  }
+
+  /**
+   * Filters as Docker Engine 29 documents it for its nftables backend, which has no DOCKER-USER.
+   *
+   * @param others the verdict on new connections to the bridge from elsewhere: {@code accept} for a
+   *     network in the mode {@code nat-unprotected}, {@code drop} by default
+   */
+  private void engineFirewall(String others) {
+    String rules =
+        """
+        table ip docker-bridges
+        flush table ip docker-bridges
+        table ip docker-bridges {
+          chain inward {
+            ct state established,related accept
+            iifname s4jb4097 accept
+            %s
+          }
+          chain through {
+            type filter hook forward priority filter; policy accept;
+            oifname s4jb4097 jump inward
+          }
+        }
+        """
+            .formatted(others);
+    hosts.run("h1", "nft", rules);
+    hosts.run("h2", "nft", rules);
   }
 
   @Test

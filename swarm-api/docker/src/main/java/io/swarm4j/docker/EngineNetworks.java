@@ -1,0 +1,139 @@
+package io.swarm4j.docker;
+
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Network;
+import com.github.dockerjava.api.model.Network.Ipam;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The bridge networks that an engine has for overlays. Blocks; not thread-safe. */
+final class EngineNetworks {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineNetworks.class);
+
+  private final EngineConnection engine;
+
+  /** These are not made anew for their options: a container may wait for its start on them. */
+  private final Set<String> provided = new HashSet<>();
+
+  EngineNetworks(EngineConnection engine) {
+    this.engine = engine;
+  }
+
+  /**
+   * Makes a network, unless it is there.
+   *
+   * @throws com.github.dockerjava.api.exception.DockerException if the engine refuses
+   */
+  void provide(String name, Overlay overlay, int mtu) {
+    Map<String, String> options = options(overlay, mtu);
+    if (!isThere(name, overlay, options)) {
+      create(name, overlay, options);
+    }
+    provided.add(name);
+  }
+
+  /** Whether it is gone: it stays while the engine uses it, or does not answer. */
+  boolean remove(String name) {
+    try {
+      engine.calls().removeNetworkCmd(name).exec();
+    } catch (NotFoundException absent) {
+      LOG.trace("The network {} was gone before", name, absent);
+    } catch (RuntimeException stays) {
+      LOG.debug("The network {} stays", name, stays);
+      return false;
+    }
+    provided.remove(name);
+    return true;
+  }
+
+  private void create(String name, Overlay overlay, Map<String, String> options) {
+    List<Ipam.Config> ranges = new ArrayList<>();
+    ranges.add(range(overlay.subnet(), overlay.address()));
+    Subnet ipv6 = overlay.ipv6();
+    if (ipv6 != null) {
+      ranges.add(range(ipv6, ipv6.address()));
+    }
+    engine
+        .calls()
+        .createNetworkCmd()
+        .withName(name)
+        .withDriver("bridge")
+        .withInternal(overlay.internal())
+        .withEnableIpv6(ipv6 != null)
+        .withIpam(new Ipam().withConfig(ranges))
+        .withOptions(options)
+        .withLabels(Map.of(KernelDocker.NETWORK_LABEL, "network"))
+        .exec();
+  }
+
+  /**
+   * Engines from version 28 on are told to let everything in: the data plane keeps overlays apart,
+   * and their newer firewall leaves no place to others.
+   */
+  private Map<String, String> options(Overlay overlay, int mtu) {
+    Map<String, String> options = new LinkedHashMap<>();
+    options.put("com.docker.network.bridge.name", overlay.bridge());
+    options.put("com.docker.network.bridge.enable_ip_masquerade", "false");
+    options.put("com.docker.network.driver.mtu", Integer.toString(mtu));
+    if (engine.speaks(1, 48)) {
+      options.put("com.docker.network.bridge.gateway_mode_ipv4", "nat-unprotected");
+      options.put("com.docker.network.bridge.gateway_mode_ipv6", "nat-unprotected");
+    }
+    return options;
+  }
+
+  private static Ipam.Config range(Subnet subnet, Ip gateway) {
+    return new Ipam.Config()
+        .withSubnet(subnet.first() + "/" + subnet.prefix())
+        .withGateway(gateway.toString());
+  }
+
+  /**
+   * An earlier life of the node may have left it, with other addresses of the node, or with other
+   * options, such as those for an older engine. Such a network is removed.
+   */
+  private boolean isThere(String name, Overlay overlay, Map<String, String> options) {
+    try {
+      Network present = engine.calls().inspectNetworkCmd().withNetworkId(name).exec();
+      if (!hasGateways(present, overlay)) {
+        engine.calls().removeNetworkCmd(name).exec();
+        return false;
+      }
+      Map<String, String> has = Objects.requireNonNullElse(present.getOptions(), Map.of());
+      boolean current =
+          has.entrySet().containsAll(options.entrySet())
+              && Boolean.TRUE.equals(present.getInternal()) == overlay.internal();
+      if (current || provided.contains(name)) {
+        return true;
+      }
+      if (remove(name)) {
+        return false;
+      }
+      LOG.warn(
+          "network={} of the engine keeps outdated options while containers run on it: drain the"
+              + " node once to have it made anew",
+          name);
+      return true;
+    } catch (NotFoundException absent) {
+      return false;
+    }
+  }
+
+  private static boolean hasGateways(Network present, Overlay overlay) {
+    List<String> gateways =
+        present.getIpam().getConfig().stream().map(Ipam.Config::getGateway).toList();
+    Subnet ipv6 = overlay.ipv6();
+    return gateways.contains(overlay.address().toString())
+        && (ipv6 == null || gateways.contains(ipv6.address().toString()));
+  }
+}
