@@ -430,15 +430,22 @@ class SecretsTest {
                     container
                         .withEnv(
                             Map.of(
-                                "MODE", "fast",
-                                "WHO", "{{.Task.Name}}@{{.Node.Hostname}}",
-                                "PW", "{{- secret \"pass\" -}}"))
+                                "MODE",
+                                "fast-{{.Task.Slot}}",
+                                "SELF",
+                                "{{env \"SELF\"}}",
+                                "WHO",
+                                "{{.Task.Name}}@{{.Node.Hostname}}",
+                                "PW",
+                                "{{- secret \"pass\" -}}"))
                         .withSecrets(List.of(SecretReference.of("pass")))
                         .withConfigs(List.of(ConfigReference.of("site"))))
             .withLabels(Map.of("team", "red")));
     Task task = running("web");
 
-    assertThat(inside("web", "conf", "site")).isEqualTo("web slot 1 pw=swordfish mode=fast red {{");
+    assertThat(inside("web", "conf", "site"))
+        .isEqualTo("web slot 1 pw=swordfish mode=fast-1 red {{");
+    assertThat(inside("web", "env", "SELF")).isEqualTo("{{env \"SELF\"}}");
     assertThat(inside("web", "env", "WHO"))
         .isEqualTo("web.1." + task.id() + "@" + swarm.view().node(task.nodeId()).hostname());
     assertThat(inside("web", "env", "PW")).isEqualTo("swordfish");

@@ -26,6 +26,7 @@ final class TaskTemplates implements Template.Values {
   private final Agent agent;
   private final Assignment assignment;
   private final NodeDescription node;
+  private boolean inVariable;
 
   TaskTemplates(Agent agent, Assignment assignment) {
     this.agent = agent;
@@ -42,9 +43,7 @@ final class TaskTemplates implements Template.Values {
     ContainerSpec container = container();
     ServiceSpec service = assignment.service();
     Map<String, String> env = new TreeMap<>();
-    container
-        .env()
-        .forEach((name, value) -> env.put(name, text("task.container.env." + name, value)));
+    container.env().forEach((name, value) -> env.put(name, variable(name, value)));
     env.putAll(resources(assignment.task().assigned()));
     if (service.isFenced()) {
       env.put(TaskRun.FENCING_TOKEN, Long.toString(assignment.task().generation()));
@@ -107,6 +106,18 @@ final class TaskTemplates implements Template.Values {
     return mount.source() == null ? filled : filled.withSource(text(path, mount.source()));
   }
 
+  /**
+   * A variable's value. Other variables stand in it as they are written, lest there be a circle.
+   */
+  private String variable(String name, String value) {
+    inVariable = true;
+    try {
+      return text("task.container.env." + name, value);
+    } finally {
+      inVariable = false;
+    }
+  }
+
   private String text(String component, String text) {
     return text.contains("{{") ? Template.of(text).expand(component, this) : text;
   }
@@ -143,7 +154,8 @@ final class TaskTemplates implements Template.Values {
   @Override
   public @Nullable String call(Call call) {
     if (call.function().equals("env")) {
-      return container().env().get(call.argument());
+      String value = container().env().get(call.argument());
+      return value == null || inVariable ? value : variable(call.argument(), value);
     }
     TaskFile.Kind kind =
         call.function().equals("secret") ? TaskFile.Kind.SECRET : TaskFile.Kind.CONFIG;
