@@ -13,11 +13,13 @@ import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.Endpoint.VirtualIp;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -32,6 +34,7 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy;
@@ -363,6 +366,7 @@ class KernelDockerTest {
     for (Host host : HOSTS.all()) {
       get(host, port); // it has time to open the port
       answers(3, host.name() + " port " + port, () -> ask(host, port));
+      answers(3, host.name() + " itself", () -> host.shell("curl -sS -m 5 localhost:" + port));
     }
   }
 
@@ -508,6 +512,48 @@ class KernelDockerTest {
     } finally {
       remove("safe");
       remove("clerk");
+    }
+  }
+
+  @Test
+  void aNetworkWithAnMtuOfItsOwnCarriesLargeAnswersAcrossNodes() {
+    swarm
+        .networks()
+        .create(
+            NetworkSpecBuilder.builder()
+                .name("tunnel")
+                .options(Map.of("com.docker.network.driver.mtu", "1300"))
+                .pools(List.of(IpPool.of("10.0.5.0/24")))
+                .build());
+    run(placed("near", "w1", "tunnel"));
+    run(placed("far", "w2", "tunnel"));
+    try {
+      in("far", 1, "busybox yes | head -c 100000 > /www/large");
+
+      assertThat(in("near", 1, "cat /sys/class/net/eth0/mtu")).isEqualTo("1250");
+      assertThat(answers("near", 1, "http://far/", 1)).containsExactly("far-1");
+      assertThat(in("near", 1, "curl -sS -m 20 http://far/large | wc -c")).isEqualTo("100000");
+    } finally {
+      remove("near");
+      remove("far");
+    }
+  }
+
+  @Test
+  void aTaskWithANameServerOfItsOwnAsksItOnlyForWhatTheSwarmDoesNotKnow() throws Exception {
+    Ip address = Subnet.parse(HOSTS.addresses()).first().plus(53);
+    try (UnknowingNameServer own = new UnknowingNameServer(address)) {
+      ServiceSpec spec = placed("resident", "w1", "backend");
+      DnsConfig dns = new DnsConfig(List.of(address.toString()), List.of("."), List.of());
+      run(spec.withTask(spec.task().withContainer(spec.task().container().withDns(dns))));
+
+      assertThat(in("resident", 1, "dig tasks.customer").lines()).hasSize(3);
+      assertThat(own.questions()).isEmpty();
+
+      assertThatThrownBy(() -> in("resident", 1, "dig printer.test")).hasMessageContaining("dig");
+      assertThat(own.questions()).isNotEmpty().allMatch(question -> question.contains("printer"));
+    } finally {
+      remove("resident");
     }
   }
 

@@ -223,7 +223,7 @@ class CompatibilityDocTest {
       assertThat(created.status()).as(created.message()).isEqualTo(201);
       assertThat(created.json().get("Warning").asText()).contains(row.subject());
       return;
-    } else if (!row.verdict().equals("supported")) {
+    } else if (!row.verdict().startsWith("supported")) {
       assertThat(created.status()).isIn(400, 409);
       assertThat(created.message().toLowerCase(java.util.Locale.ROOT))
           .contains(row.subject().replaceFirst("\\..*", "").toLowerCase(java.util.Locale.ROOT));

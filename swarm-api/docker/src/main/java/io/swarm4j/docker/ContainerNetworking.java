@@ -50,7 +50,8 @@ public interface ContainerNetworking {
    * @param mode network mode such as {@code bridge}, {@code host}, or a network's name
    * @param endpoints the networks of the engine, the first of which is {@code mode}; empty for a
    *     mode that is no network of its own
-   * @param nameservers in place of the engine's; empty keeps them. Those of the spec go first
+   * @param nameservers in place of the engine's; empty keeps them. Those of the spec go first if
+   *     there are no endpoints, else last
    * @param hosts extra lines {@code name -> address}
    * @param ports ports that the engine itself publishes on the host
    */

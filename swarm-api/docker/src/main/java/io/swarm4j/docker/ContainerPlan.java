@@ -156,7 +156,9 @@ record ContainerPlan(
       nameservers.addAll(dns.nameservers());
       config.withDnsSearch(dns.search().toArray(String[]::new)).withDnsOptions(dns.options());
     }
-    nameservers.addAll(networks.nameservers());
+    // On an overlay the swarm's server knows who asks, and leaves other names to the task's own.
+    nameservers.addAll(
+        networks.endpoints().isEmpty() ? nameservers.size() : 0, networks.nameservers());
     if (!nameservers.isEmpty()) {
       config.withDns(nameservers.toArray(String[]::new));
     }

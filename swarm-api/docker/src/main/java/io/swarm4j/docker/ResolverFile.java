@@ -20,7 +20,8 @@ final class ResolverFile {
 
   /**
    * Its text; empty where the engine is to write it: on its default bridge, which has no name
-   * server of its own, and for tasks that name their servers.
+   * server of its own, and for tasks that name their servers: not every resolver of a program tries
+   * one server after the other, as the engine's does.
    *
    * @param host the settings of the machine, which hold where the task's spec says nothing
    */

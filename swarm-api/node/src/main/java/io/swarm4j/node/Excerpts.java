@@ -119,6 +119,7 @@ final class Excerpts {
                 .container(
                     ContainerSpecBuilder.builder(NO_PROGRAM)
                         .exposedPorts(spec.task().container().exposedPorts())
+                        .dns(spec.task().container().dns())
                         .build())
                 .networks(spec.task().networks())
                 .build())

@@ -24,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -52,6 +53,7 @@ public final class DnsServer implements AutoCloseable {
   private final LoopThreads threads;
   private final IoEventLoop loop;
   private final AddressHolders holders;
+  private final Predicate<AddressHolders.Holder> ownServers;
   private final Responder responder;
   private final UdpForwarder udpForwarder;
   private final TcpForwarder tcpForwarder;
@@ -85,6 +87,7 @@ public final class DnsServer implements AutoCloseable {
                 });
     loop = new SingleThreadIoEventLoop(null, made, NioIoHandler.newFactory());
     holders = builder.holders;
+    ownServers = builder.ownServers;
     int ttl = (int) builder.stableTtl.toSeconds();
     Zone zone = new Zone(builder.discovery, builder.holders, ttl);
     Upstreams upstreams = new Upstreams(loop, builder.upstreams);
@@ -186,7 +189,7 @@ public final class DnsServer implements AutoCloseable {
   private CompletableFuture<?> open(
       InetSocketAddress address, List<NetworkId> networks, List<Failure> failures, int tries) {
     Exchange exchange =
-        new Exchange(holders, responder, udpForwarder, tcpForwarder, queries, networks);
+        new Exchange(holders, ownServers, responder, udpForwarder, tcpForwarder, queries, networks);
     CompletableFuture<Void> done = new CompletableFuture<>();
     UdpSocket udp;
     InetSocketAddress actual;
@@ -261,6 +264,7 @@ public final class DnsServer implements AutoCloseable {
     private Supplier<List<InetSocketAddress>> upstreams = List::of;
     private Duration stableTtl = Duration.ofSeconds(10);
     private Runnable first = () -> {};
+    private Predicate<AddressHolders.Holder> ownServers = holder -> false;
 
     private Builder(String name, Discovery discovery, AddressHolders holders, Chance chance) {
       this.name = name;
@@ -281,6 +285,15 @@ public final class DnsServer implements AutoCloseable {
     /** The same where they may change; asked at most once a second, and must not block for long. */
     public Builder upstreams(Supplier<List<InetSocketAddress>> upstreams) {
       this.upstreams = upstreams;
+      return this;
+    }
+
+    /**
+     * Who has name servers of its own after this one; by default nobody. Its questions for names
+     * that are none of the swarm's are refused, so that it asks them.
+     */
+    public Builder withOwnServers(Predicate<AddressHolders.Holder> askers) {
+      this.ownServers = askers;
       return this;
     }
 

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /**
  * What the sockets of one address share: who asks there, and what is replied. Confined to one loop,
@@ -13,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
  */
 final class Exchange {
   private final AddressHolders holders;
+  private final Predicate<AddressHolders.Holder> ownServers;
   private final Responder responder;
   private final UdpForwarder udpForwarder;
   private final TcpForwarder tcpForwarder;
@@ -24,12 +26,14 @@ final class Exchange {
    */
   Exchange(
       AddressHolders holders,
+      Predicate<AddressHolders.Holder> ownServers,
       Responder responder,
       UdpForwarder udpForwarder,
       TcpForwarder tcpForwarder,
       LongAdder queries,
       List<NetworkId> networks) {
     this.holders = holders;
+    this.ownServers = ownServers;
     this.responder = responder;
     this.udpForwarder = udpForwarder;
     this.tcpForwarder = tcpForwarder;
@@ -57,6 +61,11 @@ final class Exchange {
       ByteBuffer query, InetSocketAddress asker, boolean datagram, ByteBuffer reply) {
     queries.increment();
     AddressHolders.Holder holder = holders.holderOf(Ip.of(asker.getAddress()));
-    return responder.respond(query, holder == null ? networks : holder.networks(), datagram, reply);
+    return responder.respond(
+        query,
+        holder == null ? networks : holder.networks(),
+        () -> holder != null && ownServers.test(holder),
+        datagram,
+        reply);
   }
 }

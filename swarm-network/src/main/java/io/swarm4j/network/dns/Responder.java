@@ -51,17 +51,23 @@ final class Responder {
    *
    * @param message the query, from position 0 to its limit; left as it is
    * @param networks what the asker may see
+   * @param ownServers whether the asker turns to other servers when this one refuses
    * @param datagram whether the reply goes into one
    * @param reply where to write; from position 0 to its limit afterwards
    */
   Outcome respond(
-      ByteBuffer message, List<NetworkId> networks, boolean datagram, ByteBuffer reply) {
+      ByteBuffer message,
+      List<NetworkId> networks,
+      BooleanSupplier ownServers,
+      boolean datagram,
+      ByteBuffer reply) {
     DnsQuery.Verdict verdict = query.read(message);
     switch (verdict) {
       case IGNORE:
         return Outcome.NONE;
       case QUESTION:
-        return answer(message, networks, datagram ? datagramLimit() : LARGEST_MESSAGE, reply);
+        return answer(
+            message, networks, ownServers, datagram ? datagramLimit() : LARGEST_MESSAGE, reply);
       case MALFORMED:
         writeError(Wire.FORMAT_ERROR, message, reply);
         return Outcome.REPLY;
@@ -81,12 +87,21 @@ final class Responder {
   }
 
   private Outcome answer(
-      ByteBuffer message, List<NetworkId> networks, int limit, ByteBuffer reply) {
+      ByteBuffer message,
+      List<NetworkId> networks,
+      BooleanSupplier ownServers,
+      int limit,
+      ByteBuffer reply) {
     Answer answer = find(networks);
-    if (answer == null) {
+    if (answer != null) {
+      write(answer, message, limit, reply);
+    } else if (ownServers.getAsBoolean()) {
+      writeError(Wire.REFUSED, message, reply);
+    } else if (forwards.getAsBoolean() && !zone.areInternal(networks)) {
       return Outcome.FORWARD;
+    } else {
+      write(Answer.nothing(Wire.NAME_ERROR, 0), message, limit, reply);
     }
-    write(answer, message, limit, reply);
     return Outcome.REPLY;
   }
 
@@ -109,12 +124,7 @@ final class Responder {
     }
     String name = query.name();
     Answer answer = name == null ? null : zone.answer(name, query.type(), networks);
-    if (answer == null) {
-      return forwards.getAsBoolean() && !zone.areInternal(networks)
-          ? null
-          : Answer.nothing(Wire.NAME_ERROR, 0);
-    }
-    if (answer.code() == Wire.NO_ERROR) {
+    if (answer != null && answer.code() == Wire.NO_ERROR) {
       if (tables.size() == MOST_VIEWPOINTS) {
         tables.clear();
       }

@@ -57,7 +57,7 @@ class ResponderTest {
 
   private Dig.Reply ask(byte[] query, boolean datagram, Network... from) {
     List<io.swarm4j.model.NetworkId> networks = List.of(from).stream().map(Network::id).toList();
-    assertThat(responder.respond(ByteBuffer.wrap(query), networks, datagram, buffer))
+    assertThat(responder.respond(ByteBuffer.wrap(query), networks, () -> false, datagram, buffer))
         .isEqualTo(Outcome.REPLY);
     byte[] reply = new byte[buffer.limit()];
     buffer.get(0, reply);
@@ -217,7 +217,8 @@ class ResponderTest {
   }
 
   private Outcome outcome(byte[] query) {
-    return responder.respond(ByteBuffer.wrap(query), List.of(backend.id()), true, buffer);
+    return responder.respond(
+        ByteBuffer.wrap(query), List.of(backend.id()), () -> false, true, buffer);
   }
 
   @FuzzTest

@@ -104,6 +104,8 @@ public record KernelConfig(
    * @param remotes whoever is on it at other nodes, in the order of their addresses
    * @param encrypted whether packets between nodes are
    * @param internal whether it leads nowhere else; up to whoever gives tasks their routes
+   * @param pathMtu the longest packet between nodes, where that is less than their interfaces say;
+   *     else 0
    */
   public record Overlay(
       int vni,
@@ -112,13 +114,14 @@ public record KernelConfig(
       @Nullable Subnet ipv6,
       List<Remote> remotes,
       boolean encrypted,
-      boolean internal) {
+      boolean internal,
+      int pathMtu) {
     /** Copies the list, and sorts it. */
     public Overlay {
       remotes = remotes.stream().sorted(Comparator.comparing(Remote::address)).toList();
     }
 
-    /** One that is not internal. */
+    /** One that is not internal, with packets as long as the nodes take. */
     public Overlay(
         int vni,
         Subnet subnet,
@@ -126,7 +129,7 @@ public record KernelConfig(
         @Nullable Subnet ipv6,
         List<Remote> remotes,
         boolean encrypted) {
-      this(vni, subnet, address, ipv6, remotes, encrypted, false);
+      this(vni, subnet, address, ipv6, remotes, encrypted, false, 0);
     }
 
     /** One of IPv4 alone that is not encrypted. */
@@ -145,7 +148,8 @@ public record KernelConfig(
      * @param plain the same of overlays that are not encrypted
      */
     public int mtu(int plain) {
-      return encrypted ? plain - Encryption.OVERHEAD : plain;
+      int fitting = pathMtu == 0 ? plain : Math.min(plain, pathMtu - OverlayDevices.OVERHEAD);
+      return encrypted ? fitting - Encryption.OVERHEAD : fitting;
     }
 
     /** The name of its bridge. */

@@ -10,20 +10,16 @@ import io.swarm4j.model.Subnet;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
-import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.ipam.HostRoutes;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,9 +38,9 @@ public final class KernelPlane implements AutoCloseable {
 
   private final Loop loop;
   private final KernelState kernel;
+  private final ForeignPorts foreign;
   private @Nullable KernelConfig inForce;
   private boolean certain;
-  private volatile List<PublishedPort> held = List.of();
   private volatile String noEncryption = "it is not known yet";
   private volatile String noIpv6 = "it is not known yet";
   private volatile boolean closed;
@@ -52,6 +48,7 @@ public final class KernelPlane implements AutoCloseable {
   private KernelPlane(Builder builder) {
     loop = builder.loop;
     kernel = new KernelState(builder.namespace, builder.node, builder.port, builder.commands);
+    foreign = new ForeignPorts(kernel::listeners);
     loop.execute(() -> noEncryption = kernel.noEncryption());
     loop.execute(() -> noIpv6 = kernel.noIpv6());
   }
@@ -83,7 +80,7 @@ public final class KernelPlane implements AutoCloseable {
     if (present != null && certain && wanted.revision() < present.revision()) {
       return present.revision();
     }
-    KernelConfig config = withoutHeld(wanted, present);
+    KernelConfig config = foreign.spare(wanted, present);
     boolean wasCertain = certain;
     certain = false;
     if (present != null && wasCertain && present.port() == config.port()) {
@@ -96,36 +93,12 @@ public final class KernelPlane implements AutoCloseable {
     return config.revision();
   }
 
-  /** Looks at the host only if a port is to be opened. */
-  private KernelConfig withoutHeld(KernelConfig wanted, @Nullable KernelConfig present) {
-    ListDifference<PublishedPort> ports =
-        ListDifference.of(present == null ? List.of() : present.published(), wanted.published());
-    Set<PublishedPort> open = new HashSet<>();
-    ports.gone().forEach(port -> open.add(port.withoutTargets()));
-    List<PublishedPort> fresh =
-        ports.added().stream().filter(port -> !open.contains(port.withoutTargets())).toList();
-    List<PublishedPort> found = fresh.isEmpty() ? List.of() : heldOf(fresh, wanted.overlays());
-    held = found;
-    if (found.isEmpty()) {
-      return wanted;
-    }
-    Set<PublishedPort> kept = new HashSet<>(found);
-    return wanted.withPublished(
-        wanted.published().stream().filter(port -> !kept.contains(port)).toList());
-  }
-
-  private List<PublishedPort> heldOf(List<PublishedPort> ports, List<Overlay> overlays) {
-    Set<Ip> own = overlays.stream().map(Overlay::address).collect(Collectors.toSet());
-    HostListeners listeners = kernel.listeners().awayFrom(own);
-    return ports.stream().filter(listeners::hold).toList();
-  }
-
   /**
    * The published ports that are not open since other programs of the host listen on them; each
    * {@link #apply} looks again.
    */
   public List<PublishedPort> held() {
-    return held;
+    return foreign.held();
   }
 
   /**
@@ -220,6 +193,7 @@ public final class KernelPlane implements AutoCloseable {
                   + noEncryption
                   + "; else encrypt the network between the nodes"));
     }
+    MtuOption.fault(spec).ifPresent(faults::add);
     long v4 = spec.pools().stream().filter(pool -> pool.subnet().address().isV4()).count();
     long v6 = spec.pools().size() - v4;
     if (v4 > 1 || v6 > 1) {

@@ -234,7 +234,7 @@ final class KernelState {
     }
     ip.addAll(0, present.keySet().stream().map(name -> "link del " + name).toList());
     ip(ip);
-    overlays.forEach(this::allowDetours);
+    overlays.forEach(this::loosenRouting);
     overlays.forEach(this::giveIpv6);
     for (Overlay overlay : overlays) {
       List<Remote> known = fresh.contains(overlay.vxlan()) ? List.of() : remotes(overlay);
@@ -256,7 +256,7 @@ final class KernelState {
         int mtu = overlay.mtu(mtu());
         ip(OverlayDevices.createBridge(overlay, mtu));
         ip(OverlayDevices.createVxlan(overlay, node, port, mtu));
-        allowDetours(overlay);
+        loosenRouting(overlay);
         giveIpv6(overlay);
       } else if (!OverlayDevices.address(known).equals(OverlayDevices.address(overlay))
           || !OverlayDevices.ipv6(known).equals(OverlayDevices.ipv6(overlay))) {
@@ -268,10 +268,14 @@ final class KernelState {
     }
   }
 
-  /** A task on several networks sends its replies through the gateway of any of them. */
-  private void allowDetours(Overlay overlay) {
-    String setting = "/proc/sys/net/ipv4/conf/" + overlay.bridge() + "/rp_filter";
-    commands.run(namespace.command("sh", "-c", "echo 2 > " + setting), "");
+  /**
+   * A task on several networks sends its replies through the gateway of any of them, and the host
+   * calls published ports from 127.0.0.1.
+   */
+  private void loosenRouting(Overlay overlay) {
+    String settings = "/proc/sys/net/ipv4/conf/" + overlay.bridge();
+    String script = "cd " + settings + " && echo 2 > rp_filter && echo 1 > route_localnet";
+    commands.run(namespace.command("sh", "-c", script), "");
   }
 
   /** Also where the host gives no interface IPv6 unasked. */

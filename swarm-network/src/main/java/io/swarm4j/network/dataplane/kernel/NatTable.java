@@ -79,6 +79,17 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           "ct status dnat accept",
           "drop");
 
+  private static final String LOOPBACK = "127.0.0.0/8";
+
+  /**
+   * The bridges route loopback addresses, for the host's own calls of published ports. Tasks must
+   * not reach the host's programs by that way.
+   */
+  private static final List<String> NO_LOOPBACK =
+      List.of(
+          "iifname \"s4jb*\" ip daddr " + LOOPBACK + " drop",
+          "iifname \"s4jb*\" ip saddr " + LOOPBACK + " drop");
+
   /** A published port led to a task: if elsewhere, its replies have to come back through here. */
   private static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
 
@@ -245,27 +256,32 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       createPublished(commands);
       masked.add(FROM_MESH + " ip daddr != @" + HERE + " masquerade");
       masked.add(FROM_MESH + " ip saddr @" + SUBNETS + " masquerade");
+      masked.add(FROM_MESH + " ip saddr " + LOOPBACK + " masquerade");
     }
     masked.add(family.word + LEAVES);
     createHook("postrouting", 90, masked, commands);
     add("set", WITHIN, " { type ifname . ifname; }", commands);
-    add("chain", "isolate", " { type filter hook forward priority 0; policy accept; }", commands);
-    ISOLATION.forEach(rule -> add("rule", "isolate", " " + rule, commands));
+    createFilter("isolate", "forward", 0, ISOLATION, commands);
   }
 
   private void createPublished(List<String> commands) {
     createKind(Kind.PORT, commands);
     createKind(Kind.BOUND, commands);
     add("set", HERE, " { type ipv4_addr; }", commands);
-    for (String hook : List.of("prerouting", "output")) {
-      createHook(
-          hook,
-          -110,
-          List.of(
-              "ip daddr . meta l4proto . th dport vmap @bound",
-              "ip daddr != 127.0.0.0/8 fib daddr type local meta l4proto . th dport vmap @port"),
-          commands);
-    }
+    String bound = "ip daddr . meta l4proto . th dport vmap @bound";
+    String port = "meta l4proto . th dport vmap @port";
+    String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
+    createHook(
+        "prerouting", -110, List.of("ip daddr != " + LOOPBACK + " " + bound, open), commands);
+    createHook("output", -110, List.of(bound, open, "ip daddr 127.0.0.1 " + port), commands);
+    createFilter("loopback", "prerouting", -300, NO_LOOPBACK, commands);
+  }
+
+  private void createFilter(
+      String name, String hook, int priority, List<String> rules, List<String> commands) {
+    String chain = " { type filter hook " + hook + " priority " + priority + "; policy accept; }";
+    add("chain", name, chain, commands);
+    rules.forEach(rule -> add("rule", name, " " + rule, commands));
   }
 
   private void createHook(String hook, int priority, List<String> rules, List<String> commands) {
@@ -277,9 +293,8 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** Else a client would wait for somebody to say that he has the address. */
   private void createRefusal(List<String> commands) {
     add("set", UNSERVED, " { type " + family.type + "; }", commands);
-    String chain = " { type filter hook output priority 0; policy accept; }";
-    add("chain", "refuse", chain, commands);
-    add("rule", "refuse", " " + family.word + " daddr @" + UNSERVED + " reject", commands);
+    String reject = family.word + " daddr @" + UNSERVED + " reject";
+    createFilter("refuse", "output", 0, List.of(reject), commands);
   }
 
   private void createKind(Kind kind, List<String> commands) {

@@ -170,7 +170,8 @@ final class Overlays {
             ipv6,
             remotes,
             network.spec().encrypted(),
-            network.spec().internal()),
+            network.spec().internal(),
+            MtuOption.of(network.spec())),
         present);
   }
 

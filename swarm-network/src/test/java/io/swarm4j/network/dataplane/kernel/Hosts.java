@@ -140,6 +140,16 @@ final class Hosts implements AutoCloseable {
             namespace(name).command(BUSYBOX, "httpd", "-f", "-p", "80", "-h", home.toString())));
   }
 
+  /** A program of a host that serves the page of a task at 127.0.0.1 alone. */
+  void serveAtLocalhost(String host, int port, String pageOf) {
+    String home = pages.resolve(pageOf).toString();
+    servers.add(
+        ProcessCommands.start(
+            namespace(host)
+                .command(BUSYBOX, "httpd", "-f", "-p", "127.0.0.1:" + port, "-h", home)));
+    run(host, "sh", "-c", "until ss -Hltn sport = " + port + " | grep -q .; do :; done");
+  }
+
   /** A task's address of the other family, for use at once. */
   void giveIpv6(String task, Ip address, Ip gateway) {
     run(task, "ip", "addr", "add", address + "/64", "dev", "eth0", "nodad");

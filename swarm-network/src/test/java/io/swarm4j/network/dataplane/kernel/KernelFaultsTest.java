@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -192,6 +193,20 @@ class KernelFaultsTest {
         .singleElement()
         .asString()
         .contains("10.0.10.0/24", "one subnet of each");
+  }
+
+  @Test
+  void anMtuThatNoOverlayFitsIntoIsRefused() {
+    KernelPlane plane = plane(new Script(0));
+    time.settle();
+    String option = "com.docker.network.driver.mtu";
+    NetworkSpec six = network(true, "10.0.9.0/24", "fd00::/64");
+
+    assertThat(plane.unsupported(six.withOptions(Map.of(option, "1330")))).isEmpty();
+    for (String value : List.of("1329", "jumbo", "", "-1", "70000")) {
+      assertThat(plane.unsupported(six.withOptions(Map.of(option, value))).toString())
+          .contains(option, "from 1330 to 65535");
+    }
   }
 
   private static NetworkSpec network(boolean ipv6, String... subnets) {

@@ -259,6 +259,33 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aHostReachesItsPublishedPortsAtLocalhost() throws Exception {
+    serve(2, A, B);
+
+    assertThat(hosts.answers("h1", "127.0.0.1", 8080, 4)).containsExactly("a", "b");
+    assertThat(hosts.get("h1", "127.0.0.53", 8080)).isEqualTo("refused");
+  }
+
+  @Test
+  void aProgramAtLocalhostKeepsItsPortThereAndGetsNoCallsFromTasks() throws Exception {
+    hosts.serveAtLocalhost("h1", 9090, "b");
+    PublishedPort port = new PublishedPort(null, Protocol.TCP, 9090, List.of(new Target(A, 80)));
+    apply(0, config(2, 0, List.of(A)).withPublished(List.of(port)));
+
+    assertThat(hosts.get("h1", "127.0.0.1", 9090)).isEqualTo("b");
+    assertThat(hosts.get("ext", "10.77.0.1", 9090)).isEqualTo("a");
+    assertThat(planes.get(0).held()).isEmpty();
+    assertThat(diagnose(0, false)).isEmpty();
+
+    hosts.run("a", "sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet");
+    hosts.run("a", "ip", "addr", "flush", "dev", "lo");
+    assertThat(hosts.get("a", "127.0.0.1", 9090)).as("by its gateway").isEqualTo("refused");
+
+    serve(3, A);
+    assertThat(hosts.run("h1", "nft", "list", "table", "ip", "swarm4j")).doesNotContain("9090");
+  }
+
+  @Test
   void aTaskReachesItselfByAPublishedPortOfItsOwnNode() throws Exception {
     serve(2, A);
     assertThat(hosts.get("a", "10.77.0.1", 8080)).isEqualTo("a");
