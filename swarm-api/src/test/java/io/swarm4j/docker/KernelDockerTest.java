@@ -557,6 +557,22 @@ class KernelDockerTest {
     }
   }
 
+  @Test
+  void aProgramThatCallsAServiceAsTheFirstThingItDoesIsAnswered() {
+    ServiceSpec spec = web("eager");
+    String script = "curl -sS -m 20 http://customer/ > /first 2>&1; " + NAME_PAGE;
+    ContainerSpec eager = spec.task().container().withCommand(List.of("sh", "-c", script));
+    run(spec.withReplicas(3).withTask(spec.task().withContainer(eager)));
+    try {
+      for (int slot = 1; slot <= 3; slot++) {
+        assertThat(in("eager", slot, "until [ -d /www ]; do :; done; cat /first"))
+            .startsWith("customer-");
+      }
+    } finally {
+      remove("eager");
+    }
+  }
+
   private static ServiceSpec placed(String name, String node, String... networks) {
     ServiceSpec spec = web(name);
     return spec.withTask(

@@ -2,18 +2,13 @@ package io.swarm4j.docker;
 
 import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
-import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
@@ -118,25 +113,16 @@ final class KernelLife {
 
   void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
+    View start = states.get();
+    KernelNode made = new KernelNode(id, plane, loop, start, this::listen);
     names =
         DnsServer.builder(address, new Discovery(states), holders, Chance.secure())
             .upstreams(ResolvConf::nameServers)
-            .withOwnServers(asker -> namesServers(states.get(), asker.id()))
+            .askers(new AskingContainers(id, states, made))
             .onThread(enter)
             .build();
-    View start = states.get();
-    KernelNode made = new KernelNode(id, plane, loop, start, this::listen);
     loop.execute(() -> follow(made, start, states, feed));
     node.complete(made);
-  }
-
-  /** Whether somebody is a task whose spec names servers. */
-  private static boolean namesServers(View view, Id asker) {
-    Task task = asker instanceof TaskId id ? view.task(id) : null;
-    Service service = task == null ? null : view.service(task.serviceId());
-    ServiceSpec spec = task == null || service == null ? null : service.specAt(task.specVersion());
-    DnsConfig dns = spec == null ? null : spec.task().container().dns();
-    return dns != null && !dns.nameservers().isEmpty();
   }
 
   private void follow(KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {

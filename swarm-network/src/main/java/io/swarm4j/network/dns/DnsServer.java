@@ -24,8 +24,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A name server for tasks that are programs of their own: it answers over UDP and TCP what {@link
@@ -53,7 +53,7 @@ public final class DnsServer implements AutoCloseable {
   private final LoopThreads threads;
   private final IoEventLoop loop;
   private final AddressHolders holders;
-  private final Predicate<AddressHolders.Holder> ownServers;
+  private final @Nullable Askers askers;
   private final Responder responder;
   private final UdpForwarder udpForwarder;
   private final TcpForwarder tcpForwarder;
@@ -87,7 +87,7 @@ public final class DnsServer implements AutoCloseable {
                 });
     loop = new SingleThreadIoEventLoop(null, made, NioIoHandler.newFactory());
     holders = builder.holders;
-    ownServers = builder.ownServers;
+    askers = builder.askers;
     int ttl = (int) builder.stableTtl.toSeconds();
     Zone zone = new Zone(builder.discovery, builder.holders, ttl);
     Upstreams upstreams = new Upstreams(loop, builder.upstreams);
@@ -189,7 +189,8 @@ public final class DnsServer implements AutoCloseable {
   private CompletableFuture<?> open(
       InetSocketAddress address, List<NetworkId> networks, List<Failure> failures, int tries) {
     Exchange exchange =
-        new Exchange(holders, ownServers, responder, udpForwarder, tcpForwarder, queries, networks);
+        new Exchange(
+            loop, holders, askers, responder, udpForwarder, tcpForwarder, queries, networks);
     CompletableFuture<Void> done = new CompletableFuture<>();
     UdpSocket udp;
     InetSocketAddress actual;
@@ -264,7 +265,7 @@ public final class DnsServer implements AutoCloseable {
     private Supplier<List<InetSocketAddress>> upstreams = List::of;
     private Duration stableTtl = Duration.ofSeconds(10);
     private Runnable first = () -> {};
-    private Predicate<AddressHolders.Holder> ownServers = holder -> false;
+    private @Nullable Askers askers;
 
     private Builder(String name, Discovery discovery, AddressHolders holders, Chance chance) {
       this.name = name;
@@ -288,12 +289,9 @@ public final class DnsServer implements AutoCloseable {
       return this;
     }
 
-    /**
-     * Who has name servers of its own after this one; by default nobody. Its questions for names
-     * that are none of the swarm's are refused, so that it asks them.
-     */
-    public Builder withOwnServers(Predicate<AddressHolders.Holder> askers) {
-      this.ownServers = askers;
+    /** What there is to know of those who ask; by default all are ready, and ask nobody else. */
+    public Builder askers(Askers askers) {
+      this.askers = askers;
       return this;
     }
 

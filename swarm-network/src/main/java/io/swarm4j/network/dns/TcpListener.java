@@ -73,6 +73,12 @@ final class TcpListener {
       byte[] query = new byte[frame.readableBytes()];
       frame.readBytes(query);
       InetSocketAddress asker = (InetSocketAddress) context.channel().remoteAddress();
+      if (!exchange.postpone(ByteBuffer.wrap(query), asker, late -> serve(context, query, asker))) {
+        serve(context, query, asker);
+      }
+    }
+
+    private void serve(ChannelHandlerContext context, byte[] query, InetSocketAddress asker) {
       Outcome outcome = exchange.respond(ByteBuffer.wrap(query), asker, false, reply);
       if (outcome == Outcome.REPLY) {
         byte[] message = new byte[reply.limit()];

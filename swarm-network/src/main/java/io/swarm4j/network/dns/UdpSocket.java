@@ -79,7 +79,9 @@ final class UdpSocket extends LoopSocket {
           served++;
           looks = 0;
           query.flip();
-          serve(asker);
+          if (!exchange.postpone(query, asker, late -> serve(late, asker))) {
+            serve(query, asker);
+          }
         } else if (served < MANY || looks == LOOKS) {
           return;
         } else if (looks++ == 0) {
@@ -88,29 +90,34 @@ final class UdpSocket extends LoopSocket {
           Thread.onSpinWait();
         }
       } catch (IOException e) {
-        log.trace("A reply could not be sent", e);
+        log.trace("A query could not be read", e);
       } catch (RuntimeException e) {
         log.warn("A query could not be answered", e);
       }
     }
   }
 
-  private void serve(InetSocketAddress asker) throws IOException {
-    Outcome outcome = exchange.respond(query, asker, true, reply);
+  private void serve(ByteBuffer message, InetSocketAddress asker) {
+    Outcome outcome = exchange.respond(message, asker, true, reply);
     if (outcome == Outcome.REPLY) {
-      channel.send(reply, asker); // whatever does not fit into the send buffer is asked again
+      send(reply, asker);
     } else if (outcome == Outcome.FORWARD) {
-      byte[] copy = new byte[query.limit()];
-      query.get(0, copy);
+      byte[] copy = new byte[message.limit()];
+      message.get(0, copy);
       exchange
           .udpForwarder()
-          .ask(copy, exchange.questionEnd(), asker.getAddress(), late -> send(late, asker));
+          .ask(
+              copy,
+              exchange.questionEnd(),
+              asker.getAddress(),
+              late -> send(ByteBuffer.wrap(late), asker));
     }
   }
 
-  private void send(byte[] late, InetSocketAddress asker) {
+  /** Whatever does not fit into the send buffer is asked again. */
+  private void send(ByteBuffer message, InetSocketAddress asker) {
     try {
-      channel.send(ByteBuffer.wrap(late), asker);
+      channel.send(message, asker);
     } catch (IOException e) {
       log.trace("A reply could not be sent", e);
     }

@@ -51,6 +51,7 @@ public final class KernelNode {
   /** Counts what has changed at the node itself, of which the swarm's state does not know. */
   private final AppliedRevision local = new AppliedRevision();
 
+  private final ConnectedTasks connected;
   private final List<Ready> waiting = new ArrayList<>();
   private View view;
   private List<Overlay> overlays = List.of();
@@ -79,6 +80,7 @@ public final class KernelNode {
     this.onOverlays = onOverlays;
     this.loop = loop;
     this.view = start;
+    this.connected = new ConnectedTasks(loop);
     this.intended = new KernelPlanner(node, start);
   }
 
@@ -277,9 +279,24 @@ public final class KernelNode {
     loop.execute(
         () -> {
           namespaces.put(task, namespace);
-          touch().thenRun(() -> done.complete(null));
+          touch()
+              .thenRun(
+                  () -> {
+                    if (namespace.equals(namespaces.get(task))) {
+                      connected.add(task, namespace);
+                    }
+                    done.complete(null);
+                  });
         });
     return done;
+  }
+
+  /**
+   * Completes once a task reaches services by their virtual addresses, or after a few seconds. Its
+   * program runs a moment before that, and a connection that it opens then is lost.
+   */
+  public CompletionStage<Void> connected(TaskId task) {
+    return connected.await(task);
   }
 
   /** A task's network namespace is gone, or will never be. */
@@ -288,6 +305,7 @@ public final class KernelNode {
     loop.execute(
         () -> {
           namespaces.remove(task);
+          connected.remove(task);
           waiting.removeIf(ready -> ready.task().id().equals(task) && ready.done().cancel(false));
           dirty = true;
           apply();

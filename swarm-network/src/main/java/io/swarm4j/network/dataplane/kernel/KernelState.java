@@ -37,6 +37,9 @@ final class KernelState {
   /** For tasks whose services have changed: the next change spares the start of a process. */
   private final Map<String, NftChanges> taskSessions = new TreeMap<>();
 
+  /** Whether the kernel can do what {@link StaleFlows} needs. */
+  private boolean movesFlows;
+
   KernelState(NetworkNamespace namespace, Ip node, int defaultPort, CommandRunner commands) {
     this.namespace = namespace;
     this.node = node;
@@ -59,6 +62,7 @@ final class KernelState {
       removeIpv6();
     }
     forgetSoon();
+    followFlows(NatTable.ofHost(config));
     DockerFirewall.open(namespace, commands);
     config.tasks().forEach(this::replaceTask);
   }
@@ -102,13 +106,34 @@ final class KernelState {
     }
   }
 
+  private void followFlows(NatTable table) {
+    List<String> commands = StaleFlows.createInHost();
+    commands.addAll(StaleFlows.changesInHost(new NatTable(Family.V4, Map.of()), table));
+    try {
+      nft(namespace, commands);
+      movesFlows = true;
+    } catch (KernelException unsupported) {
+      movesFlows = false;
+      log.warn(
+          "flows of datagrams will stay with tasks that are gone: {}", unsupported.getMessage());
+    }
+  }
+
   private void replaceTask(LocalTask task) {
     forget(task.id());
-    List<String> commands = NatTable.ofTask(Family.V4, task.services()).create(false);
+    List<String> commands = createInTask(NatTable.ofTask(Family.V4, task.services()));
     if (task.usesIpv6()) {
-      commands.addAll(NatTable.ofTask(Family.V6, task.services()).create(false));
+      commands.addAll(createInTask(NatTable.ofTask(Family.V6, task.services())));
     }
     inTask(task, () -> nft(task.namespace(), commands));
+  }
+
+  private List<String> createInTask(NatTable table) {
+    List<String> commands = table.create(false);
+    if (movesFlows) {
+      commands.addAll(StaleFlows.createInTask(table.family()));
+    }
+    return commands;
   }
 
   /** Changes nothing in the namespace of a task any more. */
@@ -128,8 +153,12 @@ final class KernelState {
     ipsec.begin(last, next, table, nextTable);
     // First nobody is sent to who has gone, and last the ways to who has come are taken into use.
     changeDevices(before.overlays(), after.overlays(), port(after));
-    List<String> changes =
-        NatTable.ofHost(before.without(after)).changesTo(NatTable.ofHost(after.without(before)));
+    NatTable old = NatTable.ofHost(before.without(after));
+    NatTable fresh = NatTable.ofHost(after.without(before));
+    List<String> changes = old.changesTo(fresh);
+    if (movesFlows) {
+      changes.addAll(StaleFlows.changesInHost(old, fresh));
+    }
     if (!changes.isEmpty()) {
       session.apply(changes);
     }
@@ -179,15 +208,19 @@ final class KernelState {
     return added;
   }
 
-  private static List<String> changes(LocalTask before, LocalTask after) {
+  private List<String> changes(LocalTask before, LocalTask after) {
     ListDifference<VirtualService> services =
         ListDifference.of(before.services(), after.services());
     List<String> changes = new ArrayList<>();
     for (Family family : Family.values()) {
       NatTable next = NatTable.ofTask(family, services.added());
-      boolean isNew = family == Family.V6 && !next.isEmpty() && !before.usesIpv6();
-      changes.addAll(
-          isNew ? next.create(false) : NatTable.ofTask(family, services.gone()).changesTo(next));
+      NatTable old = NatTable.ofTask(family, services.gone());
+      if (family == Family.V6 && !next.isEmpty() && !before.usesIpv6()) {
+        changes.addAll(createInTask(next));
+      } else {
+        changes.addAll(old.changesTo(next));
+        changes.addAll(movesFlows ? StaleFlows.changesInTask(old, next) : List.of());
+      }
     }
     return changes;
   }
@@ -501,6 +534,7 @@ final class KernelState {
     Map<String, Map<String, String>> actual = NftListing.read(list(where, intended.family()));
     Set<String> maps = new HashSet<>(intended.elements().keySet());
     maps.addAll(actual.keySet());
+    maps.removeAll(StaleFlows.SETS);
     for (String map : maps.stream().sorted().toList()) {
       compare(
           place + ", " + map + " ",

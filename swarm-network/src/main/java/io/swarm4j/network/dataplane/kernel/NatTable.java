@@ -8,9 +8,13 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The content of our nftables table for one address family in one namespace: elements by set or
@@ -26,9 +30,12 @@ import java.util.TreeMap;
  * bound  address . protocol . port          address . protocol . port . slot : endpoint . port
  * </pre>
  *
+ * <p>Ports have such maps for each protocol, too, as in {@code port2_udp}: nft ties the rule that
+ * uses a map to the protocol of the ports in it.
+ *
  * <p>Which slot a new connection gets is a matter of turns; those that exist are known to
- * connection tracking and stay where they are, whatever changes here. Published ports are of IPv4
- * alone. Immutable.
+ * connection tracking and stay where they are, but see {@link StaleFlows}. Published ports are of
+ * IPv4 alone. Immutable.
  */
 record NatTable(Family family, Map<String, Map<String, String>> elements) {
   static final String NAME = "swarm4j";
@@ -55,6 +62,27 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       return word + " " + NAME;
     }
 
+    /** The command that adds a set, map, chain or rule to our table. */
+    String add(String what, String name, String content) {
+      return ("add " + what + " " + table() + " " + name + " " + content).strip();
+    }
+
+    /** The commands that add a chain which filters packets at a hook. */
+    List<String> addFilter(String name, String hook, int priority, List<String> rules) {
+      String chain = "{ type filter hook " + hook + " priority " + priority + "; policy accept; }";
+      List<String> commands = new ArrayList<>(List.of(add("chain", name, chain)));
+      rules.forEach(rule -> commands.add(add("rule", name, rule)));
+      return commands;
+    }
+
+    /** The command that adds or deletes elements; none for none. */
+    List<String> elements(String verb, String map, Collection<String> elements) {
+      String list = "{ " + String.join(", ", elements) + " }";
+      return elements.isEmpty()
+          ? List.of()
+          : List.of(verb + " element " + table() + " " + map + " " + list);
+    }
+
     /** The commands that remove our table, whether it is there or not. */
     List<String> removal() {
       return List.of("add table " + table(), "delete table " + table());
@@ -78,6 +106,10 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           "ct state established,related accept",
           "ct status dnat accept",
           "drop");
+
+  /** The swarm's name servers keep their port on overlays, though a service publishes it. */
+  private static final String NAMES =
+      "ip daddr @" + SUBNETS + " meta l4proto { tcp, udp } th dport 53 accept";
 
   private static final String LOOPBACK = "127.0.0.0/8";
 
@@ -112,14 +144,17 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** Virtual addresses that nobody serves. */
   private static final String UNSERVED = "unserved";
 
-  /** How a kind of entry is keyed, and where it is looked up; %s is the word of the family. */
+  /**
+   * How a kind of entry is keyed, and where it is looked up; %s is the word of the family, and in
+   * values then that of the protocol.
+   */
   enum Kind {
     VIP("vip", "%s daddr", "%s daddr", "dnat to"),
-    PORT("port", "meta l4proto . th dport", "%s daddr . tcp dport", "dnat %s addr . port to"),
+    PORT("port", "meta l4proto . th dport", "%s daddr . %s dport", "dnat %s addr . port to"),
     BOUND(
         "bound",
         "%s daddr . meta l4proto . th dport",
-        "%s daddr . tcp dport",
+        "%s daddr . %s dport",
         "dnat %s addr . port to");
 
     final String map;
@@ -133,6 +168,10 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       this.value = value;
       this.verdict = verdict;
     }
+
+    boolean hasSlotsIn(String name) {
+      return name.startsWith(map) && name.length() > map.length();
+    }
   }
 
   /** A host's table: published ports, overlays, and whose source address has to be replaced. */
@@ -145,9 +184,9 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       }
       String key = protocol(port.protocol()) + " . " + port.port();
       if (port.bind() == null) {
-        found.add(Kind.PORT, key, targets);
+        found.add(Kind.PORT, port.protocol(), key, targets);
       } else {
-        found.add(Kind.BOUND, port.bind() + " . " + key, targets);
+        found.add(Kind.BOUND, port.protocol(), port.bind() + " . " + key, targets);
       }
     }
     config.tasksHere().forEach(ip -> found.put(HERE, ip.toString(), ""));
@@ -179,13 +218,29 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       if (endpoints.isEmpty()) {
         found.put(UNSERVED, service.address().toString(), "");
       }
-      found.add(Kind.VIP, service.address().toString(), endpoints);
+      found.add(Kind.VIP, null, service.address().toString(), endpoints);
     }
     return found.table();
   }
 
   boolean isEmpty() {
     return elements.isEmpty();
+  }
+
+  /** Whether it has a virtual address, be it served or not. */
+  boolean hasVirtual(String address) {
+    return elements.getOrDefault(Kind.VIP.map, Map.of()).containsKey(address)
+        || elements.getOrDefault(UNSERVED, Map.of()).containsKey(address);
+  }
+
+  /** Gives key and endpoint of each slot of a kind of entries. */
+  void forEachSlot(Kind kind, BiConsumer<String, String> action) {
+    elements.forEach(
+        (map, slots) -> {
+          if (kind.hasSlotsIn(map)) {
+            slots.forEach(action);
+          }
+        });
   }
 
   /** By number, as nft lists it. */
@@ -219,14 +274,18 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       put(WITHIN, "\"" + overlay.bridge() + "\" . \"" + overlay.bridge() + "\"", "");
     }
 
-    void add(Kind kind, String key, List<String> endpoints) {
+    void add(Kind kind, @Nullable Protocol protocol, String key, List<String> endpoints) {
       if (endpoints.isEmpty()) {
         return;
       }
       int slots = Slots.of(endpoints.size());
-      put(kind.map, key, "goto " + kind.map + slots);
+      String map =
+          kind.map
+              + slots
+              + (protocol == null ? "" : "_" + protocol.name().toLowerCase(Locale.ROOT));
+      put(kind.map, key, "goto " + map);
       for (int slot = 0; slot < slots; slot++) {
-        put(kind.map + slots, key + " . " + slot, endpoints.get(slot % endpoints.size()));
+        put(map, key + " . " + slot, endpoints.get(slot % endpoints.size()));
       }
     }
   }
@@ -261,7 +320,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     masked.add(family.word + LEAVES);
     createHook("postrouting", 90, masked, commands);
     add("set", WITHIN, " { type ifname . ifname; }", commands);
-    createFilter("isolate", "forward", 0, ISOLATION, commands);
+    commands.addAll(family.addFilter("isolate", "forward", 0, ISOLATION));
   }
 
   private void createPublished(List<String> commands) {
@@ -272,16 +331,12 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     String port = "meta l4proto . th dport vmap @port";
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
     createHook(
-        "prerouting", -110, List.of("ip daddr != " + LOOPBACK + " " + bound, open), commands);
-    createHook("output", -110, List.of(bound, open, "ip daddr 127.0.0.1 " + port), commands);
-    createFilter("loopback", "prerouting", -300, NO_LOOPBACK, commands);
-  }
-
-  private void createFilter(
-      String name, String hook, int priority, List<String> rules, List<String> commands) {
-    String chain = " { type filter hook " + hook + " priority " + priority + "; policy accept; }";
-    add("chain", name, chain, commands);
-    rules.forEach(rule -> add("rule", name, " " + rule, commands));
+        "prerouting",
+        -110,
+        List.of(NAMES, "ip daddr != " + LOOPBACK + " " + bound, open),
+        commands);
+    createHook("output", -110, List.of(NAMES, bound, open, "ip daddr 127.0.0.1 " + port), commands);
+    commands.addAll(family.addFilter("loopback", "prerouting", -300, NO_LOOPBACK));
   }
 
   private void createHook(String hook, int priority, List<String> rules, List<String> commands) {
@@ -294,7 +349,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   private void createRefusal(List<String> commands) {
     add("set", UNSERVED, " { type " + family.type + "; }", commands);
     String reject = family.word + " daddr @" + UNSERVED + " reject";
-    createFilter("refuse", "output", 0, List.of(reject), commands);
+    commands.addAll(family.addFilter("refuse", "output", 0, List.of(reject)));
   }
 
   private void createKind(Kind kind, List<String> commands) {
@@ -304,10 +359,12 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** The map and the chain for one number of slots, if {@code map} is the name of such a one. */
   private void createSlots(String map, List<String> commands) {
     for (Kind kind : Kind.values()) {
-      if (map.startsWith(kind.map) && map.length() > kind.map.length()) {
-        String slot = "numgen inc mod " + map.substring(kind.map.length());
+      if (kind.hasSlotsIn(map)) {
+        String[] rest = map.substring(kind.map.length()).split("_", -1);
+        String slot = "numgen inc mod " + rest[0];
+        String value = kind.value.formatted(family.word, rest[rest.length - 1]);
         String key = inFamily(kind.key) + " . " + slot;
-        add("map", map, " { typeof " + key + " : " + inFamily(kind.value) + "; }", commands);
+        add("map", map, " { typeof " + key + " : " + value + "; }", commands);
         add("chain", map, "", commands);
         commands.add("flush chain " + family.table() + " " + map);
         add("rule", map, " " + inFamily(kind.verdict) + " " + key + " map @" + map, commands);
@@ -320,7 +377,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   }
 
   private void add(String what, String name, String content, List<String> commands) {
-    commands.add("add " + what + " " + family.table() + " " + name + content);
+    commands.add(family.add(what, name, content.strip()));
   }
 
   /** The commands that turn this table into another, in an order in which each can be done. */
@@ -343,7 +400,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
                   fresh.add(value.isEmpty() ? key : key + " : " + value);
                 }
               });
-      addElements("add", map, fresh, added);
+      added.addAll(family.elements("add", map, fresh));
     }
     elements.forEach(
         (map, before) -> {
@@ -355,25 +412,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
                   stale.add(key);
                 }
               });
-          addElements("delete", map, stale, removed);
+          removed.addAll(family.elements("delete", map, stale));
         });
     List<String> commands = new ArrayList<>(made);
     commands.addAll(removed);
     commands.addAll(added);
     return commands;
-  }
-
-  private void addElements(String verb, String map, List<String> content, List<String> commands) {
-    if (!content.isEmpty()) {
-      commands.add(
-          verb
-              + " element "
-              + family.table()
-              + " "
-              + map
-              + " { "
-              + String.join(", ", content)
-              + " }");
-    }
   }
 }

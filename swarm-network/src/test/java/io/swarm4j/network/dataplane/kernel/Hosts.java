@@ -16,6 +16,8 @@ import java.util.TreeSet;
 final class Hosts implements AutoCloseable {
   private static final String BUSYBOX = "/bin/busybox";
 
+  private static final String PERL_SOCKETS = "-MIO::Socket::INET";
+
   private final String prefix = "s4jt" + ProcessHandle.current().pid() + "-";
   private final ProcessCommands commands = new ProcessCommands(Duration.ofSeconds(30));
   private final List<String> namespaces = new ArrayList<>();
@@ -138,6 +140,29 @@ final class Hosts implements AutoCloseable {
     servers.add(
         ProcessCommands.start(
             namespace(name).command(BUSYBOX, "httpd", "-f", "-p", "80", "-h", home.toString())));
+  }
+
+  /** Lets a task answer each datagram to port 90 by its name. */
+  void answerDatagrams(String task) {
+    String script =
+        "$s = IO::Socket::INET->new(Proto => 'udp', LocalPort => 90);"
+            + " $s->send($ARGV[0]) while $s->recv($_, 99)";
+    servers.add(
+        ProcessCommands.start(namespace(task).command("perl", PERL_SOCKETS, "-e", script, task)));
+    run(task, "sh", "-c", "until ss -Hlun sport = 90 | grep -q .; do :; done");
+  }
+
+  /**
+   * Sends datagrams, always from the same port, until somebody answers.
+   *
+   * @return the answer; empty if none of these is answered
+   */
+  String send(String from, Object address, int port, int tries) {
+    String script =
+        "$s = IO::Socket::INET->new(Proto => 'udp', LocalPort => 4000, PeerAddr => $ARGV[0]);"
+            + " vec($in, fileno $s, 1) = 1; for (1 .. $ARGV[1]) { $s->send('?');"
+            + " select($out = $in, undef, undef, 0.2) and $s->recv($a, 99); last if $a } print $a";
+    return run(from, "perl", PERL_SOCKETS, "-e", script, address + ":" + port, "" + tries);
   }
 
   /** A program of a host that serves the page of a task at 127.0.0.1 alone. */

@@ -134,6 +134,25 @@ class KernelNodeTest {
   }
 
   @Test
+  void whoWaitsForATaskToReachServicesWaitsUntilItsStartButNotForLong() {
+    follow();
+    TaskId quick = new TaskId(1, 1);
+    CompletableFuture<?> first = node.connected(quick).toCompletableFuture();
+    CompletableFuture<?> never = node.connected(new TaskId(2, 2)).toCompletableFuture();
+    time.advance(Duration.ofSeconds(1));
+    assertThat(first).isNotDone();
+
+    node.started(quick, new NetworkNamespace("/proc/self/ns/net"));
+    time.settle();
+    assertThat(first).isCompleted();
+    assertThat(node.connected(quick)).isCompleted();
+    assertThat(never).isNotDone();
+
+    time.advance(Duration.ofSeconds(3));
+    assertThat(never).isCompleted();
+  }
+
+  @Test
   void aTaskThatEndsBeforeItsNetworksAreThereWaitsNoLonger() {
     Task task = swarm.reach(swarm.task(web, 1), TaskState.ASSIGNED);
     CompletableFuture<?> waiting = ready(task);

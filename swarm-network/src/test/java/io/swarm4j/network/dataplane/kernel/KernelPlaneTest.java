@@ -286,6 +286,41 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aFlowOfDatagramsFollowsItsServiceFromTaskToTask() throws Exception {
+    hosts.answerDatagrams("a");
+    hosts.answerDatagrams("b");
+    List<List<Ip>> steps =
+        List.of(List.of(), List.of(B), List.of(A), List.of(), List.of(A), List.of(B));
+    long revision = 2;
+
+    for (List<Ip> serving : steps) {
+      List<Target> targets = serving.stream().map(ip -> new Target(ip, 90)).toList();
+      List<PublishedPort> port = List.of(new PublishedPort(null, Protocol.UDP, 9000, targets));
+      apply(0, config(revision++, 0, serving).withPublished(port));
+
+      String name = serving.isEmpty() ? "" : serving.contains(A) ? "a" : "b";
+      int tries = serving.isEmpty() ? 3 : 5 * PATIENT;
+      hosts.send("ext", "10.77.0.1", 9000, 1); // the former task answers once more
+      hosts.send("h1", "10.77.0.1", 9000, 1);
+      hosts.send("a", VIP, 90, 1);
+      assertThat(hosts.send("ext", "10.77.0.1", 9000, tries)).as("from outside").isEqualTo(name);
+      assertThat(hosts.send("h1", "10.77.0.1", 9000, tries)).as("from the host").isEqualTo(name);
+      assertThat(hosts.send("a", VIP, 90, tries)).as("from a task").isEqualTo(name);
+    }
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
+  void aPublishedPort53LeavesTheNameServersOfOverlaysAlone() throws Exception {
+    List<Target> web = List.of(new Target(B, 80));
+    PublishedPort port = new PublishedPort(null, Protocol.TCP, 53, web);
+    apply(0, config(2, 0, List.of()).withPublished(List.of(port)));
+
+    assertThat(hosts.get("a", "10.77.0.1", 53)).isEqualTo("b");
+    assertThat(hosts.get("a", NODE1, 53)).isEqualTo("refused");
+  }
+
+  @Test
   void aTaskReachesItselfByAPublishedPortOfItsOwnNode() throws Exception {
     serve(2, A);
     assertThat(hosts.get("a", "10.77.0.1", 8080)).isEqualTo("a");

@@ -98,9 +98,10 @@ class NatTableTest {
     List<String> changes =
         NatTable.ofHost(before.without(after)).changesTo(NatTable.ofHost(after.without(before)));
     assertThat(changes)
-        .anyMatch(change -> change.startsWith("delete element ip swarm4j port2 { 6 . 1007 . 0 }"))
         .anyMatch(
-            change -> change.contains("add element ip swarm4j port2 { 6 . 1007 . 0 : 10.3.0.1"))
+            change -> change.startsWith("delete element ip swarm4j port2_tcp { 6 . 1007 . 0 }"))
+        .anyMatch(
+            change -> change.contains("add element ip swarm4j port2_tcp { 6 . 1007 . 0 : 10.3.0.1"))
         .noneMatch(change -> change.contains("6 . 1008"));
     assertThat(NatTable.ofHost(after).changesTo(NatTable.ofHost(after))).isEmpty();
   }
