@@ -31,6 +31,8 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.PortSpec.PublishMode;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -301,10 +303,23 @@ class KernelDockerTest {
       DockerCli docker = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
       assertThat(docker.run("version").ok()).contains("containerd"); // the engine was heard
       String call = AWAIT.formatted("curl -f -s http://page/");
-      assertThat(
-              docker.run("run", "--rm", "--network", "desk", "swarm4j/base", "sh", "-c", call).ok())
-          .as(() -> KernelEvidence.of(swarm, HOSTS))
-          .startsWith("page-1");
+      for (String option : List.of("--init=false", "--dns=127.0.0.1")) {
+        assertThat(
+                docker
+                    .run(
+                        "run",
+                        "--rm",
+                        option,
+                        "--network",
+                        "desk",
+                        "swarm4j/base",
+                        "sh",
+                        "-c",
+                        call)
+                    .ok())
+            .as(() -> option + KernelEvidence.of(swarm, HOSTS))
+            .startsWith("page-1");
+      }
       docker
           .run(
               "run",
@@ -570,6 +585,43 @@ class KernelDockerTest {
       }
     } finally {
       remove("eager");
+    }
+  }
+
+  @Test
+  void portInHostModeOfAServiceWithoutNetworksIsOpen() {
+    PortSpec port = new PortSpec("", Protocol.TCP, 80, 5012, PublishMode.HOST, List.of());
+    run(placed("exporter", "w1").withEndpoint(publish(port)));
+    try {
+      assertThat(get(HOSTS.host(1), 5012)).isEqualTo("exporter-1");
+    } finally {
+      remove("exporter");
+    }
+  }
+
+  @Test
+  void aTaskReachesThePublishedPortOfAPlainContainerOnItsNode() {
+    Host host = host(swarm.view().node(running("customer").get(0).nodeId()));
+    int slot = Integer.parseInt(running("customer").get(0).slot().toString());
+    host.docker(
+        "run",
+        "-d",
+        "--name",
+        "plain",
+        "-h",
+        "plain",
+        "-p",
+        "5013:80",
+        "swarm4j/base",
+        "sh",
+        "-c",
+        NAME_PAGE);
+    try {
+      assertThat(get(host, 5013)).isEqualTo("plain");
+      assertThat(in("customer", slot, "curl -sS -m 10 http://" + host.address() + ":5013/"))
+          .isEqualTo("plain");
+    } finally {
+      host.docker("rm", "-f", "plain");
     }
   }
 

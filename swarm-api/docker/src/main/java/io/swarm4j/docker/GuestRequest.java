@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
@@ -52,8 +53,14 @@ final class GuestRequest {
         }
       }
     }
-    if (host.path("Dns").isEmpty() && !networks.nameservers().isEmpty()) {
-      networks.nameservers().forEach(host.putArray("Dns")::add);
+    JsonNode own = host.path("Dns");
+    // The swarm's server leaves other names to the container's own, if it knows of them.
+    boolean known =
+        !networks.endpoints().isEmpty() && task.service().task().container().dns() != null;
+    if ((own.isEmpty() || known) && !networks.nameservers().isEmpty()) {
+      ArrayNode servers = host.putArray("Dns");
+      networks.nameservers().forEach(servers::add);
+      own.forEach(servers::add);
     }
     ObjectNode all = body.withObject("/Labels");
     labels.forEach(all::put);

@@ -1,6 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
@@ -51,10 +52,12 @@ public final class Guests {
    * A container that is to be on networks.
    *
    * @param name its name; empty if its engine shall choose one
+   * @param nameServers its own, for names that are none of the swarm's
    */
-  public record Guest(String name, String image, List<Wish> wishes) {
+  public record Guest(String name, String image, List<Wish> wishes, List<String> nameServers) {
     public Guest {
       wishes = List.copyOf(wishes);
+      nameServers = nameServers == null ? List.of() : List.copyOf(nameServers);
     }
   }
 
@@ -146,6 +149,10 @@ public final class Guests {
             .withNetworks(List.copyOf(places.values()))
             .withRestart(
                 RestartPolicy.builder().condition(RestartPolicy.RestartCondition.NONE).build());
+    if (!guest.nameServers().isEmpty()) {
+      DnsConfig dns = new DnsConfig(guest.nameServers(), List.of(), List.of());
+      task = task.withContainer(task.container().withDns(dns));
+    }
     return ServiceSpec.of(name, guest.image())
         .withTask(task)
         .withEndpoint(new EndpointSpec(EndpointSpec.EndpointMode.DNSRR, List.of()))

@@ -53,6 +53,12 @@ final class GuestRoutes {
     routes.later("POST", "/containers/create", this::create);
   }
 
+  private static List<String> nameServers(ObjectNode body) {
+    List<String> servers = new ArrayList<>();
+    body.at("/HostConfig/Dns").forEach(server -> servers.add(server.asText()));
+    return servers;
+  }
+
   private CompletionStage<Response> create(Call call) {
     ObjectNode body = Json.object(call.request().body());
     List<Guests.Wish> wishes = wishes(body);
@@ -63,7 +69,10 @@ final class GuestRoutes {
     Guests.Place place =
         attach(
             new Guests.Guest(
-                call.query().get("name", ""), body.path("Image").asText("none"), wishes));
+                call.query().get("name", ""),
+                body.path("Image").asText("none"),
+                wishes,
+                nameServers(body)));
     ServiceId service = place.service();
     if (service == null) {
       return engine.answer(call);

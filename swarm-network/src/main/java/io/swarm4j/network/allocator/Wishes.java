@@ -33,7 +33,8 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
   static Wishes ofTask(
       State state, ServiceSpec spec, @Nullable NetworkId ingress, boolean everyTask) {
     boolean published = ingress != null && NetworkLookup.publishesIngress(spec);
-    boolean alone = everyTask && ingress != null && spec.task().networks().isEmpty();
+    boolean needsAddress = everyTask || !spec.endpoint().ports().isEmpty(); // in host mode, too
+    boolean alone = needsAddress && ingress != null && spec.task().networks().isEmpty();
     return of(state, spec, published || alone ? ingress : null);
   }
 

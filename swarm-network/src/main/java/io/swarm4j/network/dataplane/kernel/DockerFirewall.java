@@ -4,15 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets what published ports lead to, and the replies, pass the firewall of a Docker Engine, which
- * else drops what is forwarded to containers, and from bridges on which it has none; in the one
- * place that it leaves to others. An engine that makes its firewall by nftables has no such place,
- * and is told by the options of its networks instead.
+ * Lets what published ports lead to, the engine's own among them, and the replies, pass the
+ * firewall of a Docker Engine, which else drops what is forwarded to containers, and from bridges
+ * on which it has none; in the one place that it leaves to others. An engine that makes its
+ * firewall by nftables has no such place, and is told by the options of its networks instead.
  */
 final class DockerFirewall {
   private static final String CHAIN = "DOCKER-USER";
   private static final List<List<String>> RULES =
-      List.of(rule("-o", "DNAT"), rule("-i", "RELATED,ESTABLISHED"));
+      List.of(rule("-o", "DNAT"), rule("-i", "RELATED,ESTABLISHED"), rule("-i", "DNAT"));
 
   private DockerFirewall() {}
 
