@@ -22,8 +22,8 @@ final class EngineNetworks {
 
   private final EngineConnection engine;
 
-  /** These are not made anew for their options: a container may wait for its start on them. */
-  private final Set<String> provided = new HashSet<>();
+  /** Those of which the log has said that they are outdated. */
+  private final Set<String> reported = new HashSet<>();
 
   EngineNetworks(EngineConnection engine) {
     this.engine = engine;
@@ -39,7 +39,6 @@ final class EngineNetworks {
     if (!isThere(name, overlay, options)) {
       create(name, overlay, options);
     }
-    provided.add(name);
   }
 
   /** Whether it is gone: it stays while the engine uses it, or does not answer. */
@@ -52,7 +51,7 @@ final class EngineNetworks {
       LOG.debug("The network {} stays", name, stays);
       return false;
     }
-    provided.remove(name);
+    reported.remove(name);
     return true;
   }
 
@@ -113,16 +112,18 @@ final class EngineNetworks {
       boolean current =
           has.entrySet().containsAll(options.entrySet())
               && Boolean.TRUE.equals(present.getInternal()) == overlay.internal();
-      if (current || provided.contains(name)) {
+      if (current) {
         return true;
       }
       if (remove(name)) {
         return false;
       }
-      LOG.warn(
-          "network={} of the engine keeps outdated options while containers run on it: drain the"
-              + " node once to have it made anew",
-          name);
+      if (reported.add(name)) {
+        LOG.warn(
+            "network={} of the engine keeps outdated options while containers run on it: drain the"
+                + " node once to have it made anew",
+            name);
+      }
       return true;
     } catch (NotFoundException absent) {
       return false;
