@@ -30,6 +30,7 @@ async function load(heard) {
   const history = await answer.json();
   const entries = time ? history : history.events;
   fill(el('events'), entries, () => entries.map(line));
+  el('events').dataset.drawn = '';
   if (!time) heard(history);
 }
 

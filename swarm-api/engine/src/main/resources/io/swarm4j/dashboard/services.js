@@ -69,6 +69,7 @@ function draw(item, service, swarm) {
 
 export function drawServices(swarm, touched, filter) {
   const shown = [...swarm.services.values()].filter(service => filter.hasService(swarm, service));
+  el('services').dataset.drawn = '';
   sync(el('services'), shown.sort(byName), service => service.id, create, (item, service) => {
     if (!item.drawn || !touched || touched.has(service.id)) draw(item, service, swarm);
     item.drawn = true;
