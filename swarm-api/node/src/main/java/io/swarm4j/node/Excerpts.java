@@ -3,7 +3,6 @@ package io.swarm4j.node;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.ContainerSpecBuilder;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
@@ -116,15 +115,17 @@ final class Excerpts {
         .labels(labels)
         .task(
             TaskSpecBuilder.builder()
-                .container(
-                    ContainerSpecBuilder.builder(NO_PROGRAM)
-                        .exposedPorts(spec.task().container().exposedPorts())
-                        .dns(spec.task().container().dns())
-                        .build())
+                .container(container(spec.task().container()))
                 .networks(spec.task().networks())
                 .build())
         .endpoint(spec.endpoint())
         .build();
+  }
+
+  private static ContainerSpec container(ContainerSpec told) {
+    ContainerSpec ports = NO_PROGRAM.withExposedPorts(told.exposedPorts());
+    ContainerSpec.DnsConfig dns = told.dns();
+    return dns == null ? ports : ports.withDns(dns);
   }
 
   private static Task task(Task task) {
