@@ -61,6 +61,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three Docker hosts with the kernel data plane: names, virtual addresses, the routing mesh. */
 @Tag("docker")
@@ -588,12 +590,14 @@ class KernelDockerTest {
     }
   }
 
-  @Test
-  void portInHostModeOfAServiceWithoutNetworksIsOpen() {
-    PortSpec port = new PortSpec("", Protocol.TCP, 80, 5012, PublishMode.HOST, List.of());
-    run(placed("exporter", "w1").withEndpoint(publish(port)));
+  @ParameterizedTest
+  @CsvSource({"5012,", "5014, bridge"})
+  void portInHostModeOfAServiceWithoutOverlaysIsOpen(int number, String network) {
+    PortSpec port = new PortSpec("", Protocol.TCP, 80, number, PublishMode.HOST, List.of());
+    String[] networks = Stream.ofNullable(network).toArray(String[]::new);
+    run(placed("exporter", "w1", networks).withEndpoint(publish(port)));
     try {
-      assertThat(get(HOSTS.host(1), 5012)).isEqualTo("exporter-1");
+      assertThat(get(HOSTS.host(1), number)).isEqualTo("exporter-1");
     } finally {
       remove("exporter");
     }

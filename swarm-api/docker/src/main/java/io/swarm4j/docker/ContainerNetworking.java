@@ -27,6 +27,15 @@ public interface ContainerNetworking {
   Attachments attach(TaskContext task);
 
   /**
+   * In place of {@link #attach} for a task on a network that every engine has.
+   *
+   * @param network such as {@code host} or {@code bridge}
+   */
+  default Attachments attachLocally(TaskContext task, String network) {
+    return Attachments.on(network);
+  }
+
+  /**
    * The container has started and has its network namespace.
    *
    * @param pid its first process, whose {@code /proc/<pid>/ns/net} leads to the namespace

@@ -69,7 +69,8 @@ final class EngineContainers {
   String create(TaskContext task) {
     ContainerMounts.requireKnown(task.service().task().container().mounts(), engine);
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
-    Attachments networks = ofNode == null ? networking.attach(task) : Attachments.on(ofNode.name());
+    Attachments networks =
+        ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
     Map<String, Path> mounts = files.write(task, resolver(task, networks));
     ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts);
     String image = task.service().task().container().image();

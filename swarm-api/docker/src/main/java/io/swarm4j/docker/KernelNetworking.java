@@ -6,6 +6,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
@@ -78,6 +79,19 @@ final class KernelNetworking implements ContainerNetworking {
     }
     return new Attachments(
         endpoints.get(0).network(), endpoints, nameservers.subList(0, 1), Map.of(), List.of());
+  }
+
+  /** The data plane does not reach the engine's own bridge, so the engine publishes ports there. */
+  @Override
+  public Attachments attachLocally(TaskContext task, String network) {
+    if (!network.equals("bridge")) {
+      return Attachments.on(network);
+    }
+    List<PortSpec> ports =
+        task.service().endpoint().ports().stream()
+            .filter(port -> port.publishMode() == PortSpec.PublishMode.HOST)
+            .toList();
+    return new Attachments(network, List.of(), List.of(), Map.of(), ports);
   }
 
   private static @Nullable Ip ipv6(List<Attachment> attachments, NetworkId network) {
