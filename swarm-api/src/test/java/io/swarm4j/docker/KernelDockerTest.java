@@ -629,6 +629,24 @@ class KernelDockerTest {
     }
   }
 
+  @Test
+  void aTaskOnSeveralNetworksRepliesByTheOneThatItsClientsComeIn() {
+    for (String network : List.of("left", "right")) {
+      swarm.networks().create(NetworkSpec.overlay(network));
+    }
+    run(placed("leftist", "w1", "left", "right"));
+    run(placed("rightist", "w1", "right", "left"));
+    try {
+      for (String service : List.of("leftist", "rightist")) {
+        assertThat(in(service, 1, "busybox ip route get " + HOSTS.host(0).address()))
+            .endsWith("src " + running(service).get(0).attachments().get(0).address());
+      }
+    } finally {
+      remove("leftist");
+      remove("rightist");
+    }
+  }
+
   private static ServiceSpec placed(String name, String node, String... networks) {
     ServiceSpec spec = web(name);
     return spec.withTask(

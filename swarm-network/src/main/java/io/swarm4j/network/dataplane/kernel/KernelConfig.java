@@ -207,11 +207,19 @@ public record KernelConfig(
    * @param id its identity
    * @param namespace its network namespace
    * @param services the services on its networks
+   * @param gateway this node on the network by which published ports lead to the task; null if its
+   *     default route is to stay as it is
    */
-  public record LocalTask(String id, NetworkNamespace namespace, List<VirtualService> services) {
+  public record LocalTask(
+      String id, NetworkNamespace namespace, List<VirtualService> services, @Nullable Ip gateway) {
     /** Copies the list. */
     public LocalTask {
       services = List.copyOf(services);
+    }
+
+    /** One that keeps its default route. */
+    public LocalTask(String id, NetworkNamespace namespace, List<VirtualService> services) {
+      this(id, namespace, services, null);
     }
 
     /** Whether a service has an IPv6 address. */

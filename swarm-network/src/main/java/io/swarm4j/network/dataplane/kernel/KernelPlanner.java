@@ -2,11 +2,13 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.store.Change;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Works out what one node's kernel shall do, in step with the state of the swarm. Not thread-safe.
@@ -98,9 +101,31 @@ final class KernelPlanner {
           if (task != null) {
             Set<NetworkId> networks = new TreeSet<>();
             task.attachments().forEach(attachment -> networks.add(attachment.network()));
-            tasks.add(new LocalTask(id.toString(), namespace, shares.virtual(networks)));
+            tasks.add(
+                new LocalTask(
+                    id.toString(),
+                    namespace,
+                    shares.virtual(networks),
+                    networks.size() > 1 ? gateway(state, task) : null));
           }
         });
     return tasks;
+  }
+
+  /** Published ports lead to a task on the ingress network, or else on its first. */
+  private @Nullable Ip gateway(State state, Task task) {
+    Network ingress = NetworkLookup.ingress(state);
+    boolean onIngress =
+        ingress != null
+            && task.attachments().stream().anyMatch(each -> each.network().equals(ingress.id()));
+    Network entrance = onIngress ? ingress : state.network(task.attachments().get(0).network());
+    if (entrance == null || entrance.spec().internal()) {
+      return null;
+    }
+    return overlays.all(state).stream()
+        .filter(overlay -> overlay.vni() == entrance.vni())
+        .map(Overlay::address)
+        .findFirst()
+        .orElse(null);
   }
 }

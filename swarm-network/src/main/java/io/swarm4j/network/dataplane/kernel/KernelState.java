@@ -360,7 +360,7 @@ final class KernelState {
     return Links.parse(commands.run(where.command("ip", "-d", "addr", "show"), ""));
   }
 
-  /** Puts the interfaces of tasks on the bridges of their overlays. */
+  /** Puts the interfaces of tasks on the bridges of their overlays, and sets their routes. */
   private void connect(List<LocalTask> tasks, KernelConfig config) {
     if (tasks.isEmpty()) {
       return;
@@ -369,9 +369,11 @@ final class KernelState {
     for (LocalTask task : tasks) {
       inTask(
           task,
-          () ->
-              Stray.find(host, links(task.namespace()), task, config)
-                  .forEach(stray -> ip(stray.cure())));
+          () -> {
+            Stray.find(host, links(task.namespace()), task, config)
+                .forEach(stray -> ip(stray.cure()));
+            DefaultRoute.set(task, config.overlays(), commands);
+          });
     }
   }
 
