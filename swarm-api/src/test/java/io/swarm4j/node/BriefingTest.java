@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Ip;
@@ -16,6 +17,7 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
@@ -25,6 +27,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceFrontend;
 import io.swarm4j.node.NodeProtocol.FromManager;
@@ -193,6 +196,29 @@ class BriefingTest {
     int before = said.size();
     write(tx -> tx.put(tx.node(there.id()).withSpec(there.spec().withLabels(Map.of("a", "b")))));
     assertThat(said).as("what is of no importance is not told").hasSize(before);
+  }
+
+  @Test
+  void aWorkerFindsTheHostNamesOfTasksElsewhere() {
+    Service plain = service("queue", back, 0);
+    ContainerSpec named =
+        plain
+            .spec()
+            .task()
+            .container()
+            .withHostname("{{.Service.Labels.owner}}-{{.Node.Hostname}}-{{.Node.Platform.OS}}");
+    ServiceSpec spec = plain.spec().withTask(plain.spec().task().withContainer(named));
+    Service queue = Service.create(ids.service(), spec.withName("named"));
+    write(tx -> tx.put(queue));
+    NodeDescription machine = there.description().withPlatform(new Platform("linux", "amd64"));
+    write(tx -> tx.put(tx.node(there.id()).withDescription(machine)));
+    Task far = task(queue, there, back);
+    task(plain, here, back);
+
+    assertThat(
+            new Discovery(worker::view)
+                .resolve("somebody-" + there.hostname() + "-linux", List.of(back.id())))
+        .containsExactly(far.attachments().get(0).address());
   }
 
   private static List<ServiceFrontend> frontends(View view) {

@@ -14,6 +14,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
+import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
@@ -40,7 +41,6 @@ record ContainerPlan(
     LogDriver logDriver,
     Attachments networks,
     Map<String, Path> files) {
-  private static final int LONGEST_HOSTNAME = 63;
 
   private ContainerSpec spec() {
     return context.service().task().container();
@@ -53,7 +53,7 @@ record ContainerPlan(
         .withName(ContainerNames.of(context))
         .withLabels(ContainerLabels.of(owner, context))
         .withEnv(env())
-        .withHostName(hostname())
+        .withHostName(ContainerHostName.of(context.hostname(), spec().hostname() != null))
         .withTty(spec.tty())
         .withStdinOpen(spec.openStdin())
         .withStopTimeout((int) Math.min(Integer.MAX_VALUE, spec.effectiveStopGrace().toSeconds()))
@@ -91,16 +91,6 @@ record ContainerPlan(
     List<String> entries = new ArrayList<>(spec().hiddenEnv());
     context.env().forEach((name, value) -> entries.add(name + "=" + value));
     return entries;
-  }
-
-  /**
-   * The engine makes the part before a dot a name of the container's own address, which would hide
-   * the service of that name: names that nobody chose are therefore without dots.
-   */
-  private String hostname() {
-    String chosen = spec().hostname();
-    String name = chosen == null ? context.hostname().replace('.', '-') : context.hostname();
-    return name.length() <= LONGEST_HOSTNAME ? name : name.substring(0, LONGEST_HOSTNAME);
   }
 
   private List<ExposedPort> exposedPorts() {

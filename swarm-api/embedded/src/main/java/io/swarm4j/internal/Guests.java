@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +38,6 @@ public final class Guests {
   /** Marks the service of a container; its value is the container's name, if it was given one. */
   public static final String LABEL = "io.swarm4j.guest";
 
-  private static final String ALIAS = "[a-zA-Z0-9][a-zA-Z0-9-]{0,62}";
-
   private Guests() {}
 
   /**
@@ -45,8 +45,13 @@ public final class Guests {
    *
    * @param network its name or id
    * @param address the address that the container shall have there; null for any
+   * @param aliases its names there beside its own
    */
-  public record Wish(String network, @Nullable Ip address) {}
+  public record Wish(String network, @Nullable Ip address, List<String> aliases) {
+    public Wish {
+      aliases = aliases == null ? List.of() : List.copyOf(aliases);
+    }
+  }
 
   /**
    * A container that is to be on networks.
@@ -133,14 +138,21 @@ public final class Guests {
    * @param name a free name
    */
   public static ServiceSpec service(State state, String name, NodeId node, Guest guest) {
-    List<String> aliases = guest.name().matches(ALIAS) ? List.of(guest.name()) : List.of();
     Map<NetworkId, NetworkAttachmentSpec> places = new LinkedHashMap<>();
     for (Wish wish : guest.wishes()) {
       Network network = find(state, wish.network());
       if (network != null) {
-        NetworkAttachmentSpec place =
-            new NetworkAttachmentSpec(network.id().toString(), aliases, wish.address());
-        places.merge(network.id(), place, (one, other) -> one.address() == null ? other : one);
+        NetworkAttachmentSpec before =
+            places.getOrDefault(network.id(), NetworkAttachmentSpec.of(network.id().toString()));
+        List<String> names =
+            Stream.of(
+                    before.aliases(), List.of(guest.name().replaceFirst("^/", "")), wish.aliases())
+                .flatMap(List::stream)
+                .filter(each -> !each.isEmpty() && HostNames.isValid(each))
+                .distinct()
+                .toList();
+        Ip address = before.address() == null ? wish.address() : before.address();
+        places.put(network.id(), new NetworkAttachmentSpec(before.network(), names, address));
       }
     }
     TaskSpec task =

@@ -150,9 +150,14 @@ final class GuestRoutes {
     names.add(body.at("/HostConfig/NetworkMode").asText());
     endpoints.fieldNames().forEachRemaining(names::add);
     names.removeIf(name -> name.matches(OF_ENGINE));
-    return names.stream()
-        .map(name -> new Guests.Wish(name, address(endpoints.path(name).path("IPAMConfig"))))
-        .toList();
+    String hostname = body.path("Hostname").asText("");
+    return names.stream().map(name -> wish(name, endpoints.path(name), hostname)).toList();
+  }
+
+  private static Guests.Wish wish(String network, JsonNode endpoint, String hostname) {
+    List<String> aliases = new ArrayList<>(List.of(hostname));
+    endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
+    return new Guests.Wish(network, address(endpoint.path("IPAMConfig")), aliases);
   }
 
   private static @Nullable Ip address(JsonNode wanted) {

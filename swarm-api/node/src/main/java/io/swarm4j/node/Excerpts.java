@@ -3,6 +3,7 @@ package io.swarm4j.node;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.ContainerSpecBuilder;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
@@ -23,6 +24,7 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.Template;
 import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -30,8 +32,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Objects of the state with what data planes need of them, and nothing else: no commands, variables
- * or labels of users, and nothing that changes while the traffic stays as it is.
+ * Objects of the state with what data planes need of them, and nothing else: no commands or
+ * variables, no labels of users but those in host names, and nothing that changes while the traffic
+ * stays as it is.
  *
  * <p>Remembers what it has made. Not thread-safe.
  */
@@ -85,7 +88,8 @@ final class Excerpts {
   }
 
   private static NodeDescription description(NodeDescription told) {
-    NodeDescription name = NodeDescription.UNKNOWN.withHostname(told.hostname());
+    NodeDescription name =
+        NodeDescription.UNKNOWN.withHostname(told.hostname()).withPlatform(told.platform());
     NodeDescription.Relay relay = told.relay();
     return relay == null ? name : name.withRelay(relay);
   }
@@ -109,7 +113,11 @@ final class Excerpts {
 
   private static ServiceSpec spec(ServiceSpec spec) {
     Map<String, String> labels = new TreeMap<>(spec.labels());
-    labels.keySet().removeIf(key -> LABELS.stream().noneMatch(key::startsWith));
+    String hostname = spec.task().container().hostname();
+    List<String> inName = hostname == null ? List.of() : Template.of(hostname).labels();
+    labels
+        .keySet()
+        .removeIf(key -> !inName.contains(key) && LABELS.stream().noneMatch(key::startsWith));
     return ServiceSpecBuilder.builder()
         .name(spec.name())
         .labels(labels)
@@ -123,9 +131,11 @@ final class Excerpts {
   }
 
   private static ContainerSpec container(ContainerSpec told) {
-    ContainerSpec ports = NO_PROGRAM.withExposedPorts(told.exposedPorts());
-    ContainerSpec.DnsConfig dns = told.dns();
-    return dns == null ? ports : ports.withDns(dns);
+    return ContainerSpecBuilder.builder(NO_PROGRAM)
+        .exposedPorts(told.exposedPorts())
+        .hostname(told.hostname())
+        .dns(told.dns())
+        .build();
   }
 
   private static Task task(Task task) {

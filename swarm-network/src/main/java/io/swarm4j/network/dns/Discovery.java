@@ -16,6 +16,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code 2.customer}: that of the running task in slot 2; for a global service the slot is
  *       the node's id;
  *   <li>{@code customer.2.<task id>}: that of one running task;
+ *   <li>the host name of tasks, such as {@code customer-2}: the addresses of those that run;
  *   <li>any of these with {@code .<network>} appended: on that network only.
  * </ul>
  *
@@ -77,14 +79,21 @@ public final class Discovery implements NameResolver {
       State state,
       NameIndex names,
       Map<ServiceId, List<Task>> running,
-      Map<ServiceId, List<Task>> members) {}
+      Map<ServiceId, List<Task>> members,
+      Map<ServiceId, Map<String, List<Task>>> hosts) {}
 
   private Snapshot snapshot() {
     State state = states.get();
     Snapshot present = last;
     if (present == null || present.state.revision() != state.revision()) {
       NameIndex names = NameIndex.of(state, present == null ? null : present.names);
-      present = new Snapshot(state, names, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+      present =
+          new Snapshot(
+              state,
+              names,
+              new ConcurrentHashMap<>(),
+              new ConcurrentHashMap<>(),
+              new ConcurrentHashMap<>());
       last = present;
     }
     return present;
@@ -138,6 +147,11 @@ public final class Discovery implements NameResolver {
   }
 
   private Found find(Snapshot snapshot, String key, NetworkId network) {
+    Found found = byService(snapshot, key, network);
+    return found.known() ? found : byHostName(snapshot, key, network);
+  }
+
+  private Found byService(Snapshot snapshot, String key, NetworkId network) {
     List<ServiceId> services = snapshot.names.services(network, key);
     if (!services.isEmpty()) {
       return ofServices(snapshot, services, network);
@@ -268,6 +282,38 @@ public final class Discovery implements NameResolver {
             && !isIngress(snapshot.state, network)
         ? new Found(true, false, held)
         : Found.NOTHING;
+  }
+
+  private Found byHostName(Snapshot snapshot, String key, NetworkId network) {
+    Found found = Found.NOTHING;
+    for (ServiceId id : snapshot.names.hosts(network, key)) {
+      List<Task> named =
+          snapshot.hosts.computeIfAbsent(id, service -> hosts(snapshot.state, service)).get(key);
+      if (named != null) {
+        List<Ip> all = new ArrayList<>(found.addresses());
+        all.addAll(addresses(named, network));
+        found = new Found(true, false, List.copyOf(all));
+      }
+    }
+    return found;
+  }
+
+  /** The host names of the tasks that are wanted, each with those that can be found by it now. */
+  private static Map<String, List<Task>> hosts(State state, ServiceId id) {
+    Service service = state.service(id);
+    Map<String, List<Task>> hosts = new HashMap<>();
+    MemberNames members = membersOf(service);
+    for (Task task : state.tasksOf(id)) {
+      if (service != null && task.isDesiredAlive()) {
+        for (String name : TaskHostNames.of(state, service, task)) {
+          List<Task> named = hosts.computeIfAbsent(name, none -> new ArrayList<>(1));
+          if (members.include(task)) {
+            named.add(task);
+          }
+        }
+      }
+    }
+    return hosts;
   }
 
   private static boolean isIngress(State state, NetworkId id) {

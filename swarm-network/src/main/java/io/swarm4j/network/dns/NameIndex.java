@@ -5,14 +5,17 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.State;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -26,12 +29,19 @@ final class NameIndex {
   private final State origin;
   private final Map<NetworkId, Map<String, List<ServiceId>>> names;
 
+  /** The services that choose host names, by how these begin. */
+  private final Map<String, Set<ServiceId>> hosts;
+
   /**
    * @param origin what the names were read from, or a later state to which they apply as well
    */
-  private NameIndex(State origin, Map<NetworkId, Map<String, List<ServiceId>>> names) {
+  private NameIndex(
+      State origin,
+      Map<NetworkId, Map<String, List<ServiceId>>> names,
+      Map<String, Set<ServiceId>> hosts) {
     this.origin = origin;
     this.names = names;
+    this.hosts = hosts;
   }
 
   /** The index of {@code state}, taken over from {@code last} if that still holds. */
@@ -40,12 +50,14 @@ final class NameIndex {
         && state instanceof View now
         && last.origin instanceof View before
         && now.sharesServicesAndNetworksWith(before)) {
-      return new NameIndex(state, last.names); // lets go of the old state
+      return new NameIndex(state, last.names, last.hosts); // lets go of the old state
     }
-    NameIndex index = new NameIndex(state, new HashMap<>());
+    NameIndex index = new NameIndex(state, new HashMap<>(), new HashMap<>());
     for (Service service : state.services()) {
       if (!service.isRemoved()) {
         index.add(state, service);
+        index.addHosts(service, service.spec());
+        service.history().forEach(earlier -> index.addHosts(service, earlier.spec()));
       }
     }
     return index;
@@ -75,6 +87,31 @@ final class NameIndex {
    */
   List<ServiceId> services(NetworkId network, String name) {
     return names.getOrDefault(network, Map.of()).getOrDefault(name, List.of());
+  }
+
+  private void addHosts(Service service, ServiceSpec spec) {
+    String prefix = TaskHostNames.prefix(service, spec);
+    if (prefix != null) {
+      hosts.computeIfAbsent(prefix, key -> new LinkedHashSet<>()).add(service.id());
+    }
+  }
+
+  /**
+   * The services on a network of which a task may have that host name.
+   *
+   * @param name in lower case
+   */
+  Set<ServiceId> hosts(NetworkId network, String name) {
+    Set<ServiceId> found = new LinkedHashSet<>(services(network, TaskHostNames.serviceOf(name)));
+    for (int end = 0; end <= name.length() && !hosts.isEmpty(); end++) {
+      for (ServiceId id : hosts.getOrDefault(name.substring(0, end), Set.of())) {
+        Service service = origin.service(id);
+        if (service != null && services(network, lower(service.name())).contains(id)) {
+          found.add(id);
+        }
+      }
+    }
+    return found;
   }
 
   static String lower(String name) {

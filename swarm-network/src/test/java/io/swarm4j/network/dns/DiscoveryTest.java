@@ -17,6 +17,7 @@ import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpecBuilder;
@@ -27,6 +28,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DiscoveryTest {
   private final TestSwarm swarm = new TestSwarm();
@@ -57,6 +60,72 @@ class DiscoveryTest {
         TaskSpecBuilder.builder(spec.task())
             .networks(List.of(new NetworkAttachmentSpec(network, List.of(aliases), null)))
             .build());
+  }
+
+  private static ServiceSpec hosts(ServiceSpec spec, String hostname) {
+    return spec.withTask(spec.task().withContainer(spec.task().container().withHostname(hostname)));
+  }
+
+  private List<String> addressOf(Service service, int slot) {
+    return addresses(
+        swarm.view().tasksIn(service.id(), new SlotKey.Numbered(slot)).iterator().next());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ", my-queue-2",
+    ", My-Queue.2",
+    "Rabbit{{.Task.Slot}}, rabbit2",
+    "rabbit{{.Task.Slot}}, rabbit2.backend",
+    "{{.Task.Slot}}.mq.example.test, 2.mq.example.test",
+    "{{.Service.Name}}_{{.Service.Labels.zone}}_{{.Task.Slot}}, my-queue_east_2"
+  })
+  void aTaskIsFoundByItsHostNameOnItsOwnNetworks(String template, String name) {
+    Network other = swarm.overlay("other", "10.0.8.0/24");
+    ServiceSpec spec = spec("my-queue", "backend").withLabels(Map.of("zone", "east"));
+    Service queue = running(hosts(spec, template), 3);
+
+    assertThat(dig(name, backend)).isEqualTo(addressOf(queue, 2));
+    assertThat(discovery.find(name, List.of(other.id(), ingress.id())).known()).isFalse();
+    assertThat(discovery.find(name.replace('2', '4'), List.of(backend.id())).known()).isFalse();
+  }
+
+  @Test
+  void aHostNameStandsForAllItsTasksUnlessAServiceHasThatName() {
+    running(hosts(spec("one", "backend"), "store"), 2);
+    running(hosts(spec("other", "backend"), "store"), 1);
+    Service database = running(hosts(spec("db", "backend"), "db"), 1);
+
+    assertThat(dig("store", backend)).hasSize(3);
+    assertThat(dig("db", backend)).isEqualTo(virtualIps(database));
+    assertThat(dig("one-1", backend)).as("it has another").isEmpty();
+  }
+
+  @Test
+  void aTaskKeepsItsHostNameUntilAnUpdateReplacesIt() {
+    Service queue = running(hosts(spec("queue", "backend"), "old{{.Task.Slot}}"), 1);
+    swarm.start(swarm.task(swarm.update(queue, hosts(queue.spec(), "new{{.Task.Slot}}")), 2));
+
+    assertThat(dig("old1", backend)).isEqualTo(addressOf(queue, 1));
+    assertThat(dig("new2", backend)).isEqualTo(addressOf(queue, 2));
+    assertThat(dig("new1", backend)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ready, 0", "started, 1"})
+  void theHostNameOfATaskThatIsStartingIsNoneOfTheOutside(String members, int addresses) {
+    ServiceSpec spec = spec("queue", "backend").withLabels(Map.of("swarm4j.dns.members", members));
+    swarm.reach(swarm.task(swarm.service(hosts(spec, "rabbit")), 1), TaskState.STARTING);
+
+    assertThat(discovery.find("rabbit", List.of(backend.id())).known()).isTrue();
+    assertThat(dig("rabbit", backend)).hasSize(addresses);
+  }
+
+  @Test
+  void aLongHostNameIsFoundAsTheContainerHasIt() {
+    Service queue = running(hosts(spec("queue", "backend"), "q".repeat(70) + "{{.Task.Slot}}"), 1);
+
+    assertThat(dig("q".repeat(63), backend)).isEqualTo(addressOf(queue, 1));
   }
 
   @Test

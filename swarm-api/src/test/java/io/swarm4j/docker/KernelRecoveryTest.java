@@ -1,0 +1,149 @@
+package io.swarm4j.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Placement;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.testing.DockerHosts;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Traffic goes on through changes and faults. */
+class KernelRecoveryTest extends OnKernelPlane {
+
+  @BeforeAll
+  static void installTheLoad() {
+    DockerHosts.install("wrk");
+  }
+
+  @Test
+  void anAgentThatStartsAgainKeepsTheWaysOfItsContainersUpToDate() {
+    Task client =
+        running("balance").stream()
+            .filter(task -> !hostname(task).equals("m1"))
+            .findFirst()
+            .orElseThrow();
+    String worker = hostname(client);
+    NODES.get(NAMES.indexOf(worker)).detach();
+    swarm.nodes().halt(worker);
+    swarm.nodes().join(NodeOptions.worker(worker));
+    awaitState(worker, NodeState.READY);
+    converged("balance");
+
+    run(web("latecomer").withReplicas(2));
+    int slot = Integer.parseInt(client.slot().toString());
+    assertThat(answers("balance", slot, "http://latecomer/", 2)).hasSize(2);
+    remove("latecomer");
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+  }
+
+  @Test
+  void theDoctorNamesWhatOthersHaveChangedOnANodeAndRepairsIt() {
+    assertThat(swarm.doctor().check())
+        .allMatch(Diagnosis::isHealthy)
+        .extracting(Diagnosis::place)
+        .containsExactlyElementsOf(NAMES);
+    Node node = swarm.view().node(running("balance").get(0).nodeId());
+    String vxlan = "s4jx" + swarm.networks().get("backend").vni();
+    host(node).shell("nft delete element ip swarm4j port '{ 6 . 5000 }'; ip link del " + vxlan);
+
+    for (Diagnosis found : swarm.doctor().repair()) {
+      if (found.place().equals(node.hostname())) {
+        assertThat(found.differences())
+            .extracting(Difference::place)
+            .containsExactlyInAnyOrder("nftables of the host, port 6 . 5000", "device " + vxlan);
+      } else {
+        assertThat(found.isHealthy()).as("%s", found).isTrue();
+      }
+    }
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+    everyNodeAnswers(5000);
+  }
+
+  @Test
+  void noRequestFailsThroughUpdateRollbackScaleDrainAndTheKillOfAnAgent() throws Exception {
+    ServiceSpec caller = web("caller");
+    run(caller.withTask(caller.task().withPlacement(Placement.constrained("node.hostname == m1"))));
+    run(shop());
+    Wrk outside = Wrk.start("http://" + HOSTS.host(0).address() + ":5002/");
+    docker(
+        "caller",
+        1,
+        "exec -d",
+        "sh",
+        "-c",
+        "while [ ! -e /stop ]; do curl -s -S -m 10 http://shop/ >> /good 2>> /bad || echo >> /bad;"
+            + " sleep 0.02; done");
+
+    swarm.services().update("shop", spec -> spec.withTask(spec.task().withForceUpdate(1)));
+    converged("shop");
+    swarm.services().rollback("shop");
+    converged("shop");
+    swarm.services().scale("shop", 5);
+    converged("shop");
+    swarm.services().scale("shop", 2);
+    converged("shop");
+    swarm.nodes().availability("w2", Availability.DRAIN);
+    converged("shop");
+    swarm.nodes().availability("w2", Availability.ACTIVE);
+    try {
+      NODES.get(1).detach();
+      swarm.nodes().halt("w1");
+      awaitState("w1", NodeState.DOWN);
+      converged("shop");
+    } finally {
+      swarm.nodes().join(NodeOptions.worker("w1"));
+      awaitState("w1", NodeState.READY);
+    }
+
+    in("caller", 1, "touch /stop");
+    String report = outside.end();
+    assertThat(report).doesNotContain("Socket errors", "Non-2xx");
+    assertThat(Wrk.requests(report)).as(report).isGreaterThan(200);
+    assertThat(in("caller", 1, "cat /bad 2> /dev/null || true")).isEmpty();
+    assertThat(in("caller", 1, "cat /good").lines().count()).isGreaterThan(50);
+
+    for (String service : List.of("customer", "balance", "shop", "caller")) {
+      converged(service);
+    }
+    remove("caller");
+    remove("shop");
+  }
+
+  private static void awaitState(String node, NodeState state) {
+    assertThat(swarm.await(view -> swarm.nodes().get(node).status().state() == state, LONG))
+        .isTrue();
+  }
+
+  /** Gets its first request when it listens: a container that runs may not yet. */
+  private static ServiceSpec shop() {
+    HealthCheck listens =
+        new HealthCheck(
+            new Probe.Shell("curl -f -s http://127.0.0.1/"),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(30),
+            20,
+            null,
+            null);
+    ServiceSpec spec = web("shop");
+    return spec.withReplicas(3)
+        .withTask(spec.task().withContainer(spec.task().container().withHealth(listens)))
+        .withEndpoint(publish(PortSpec.ingress(5002, 80)));
+  }
+
+  private static String hostname(Task task) {
+    return swarm.view().node(task.nodeId()).hostname();
+  }
+}

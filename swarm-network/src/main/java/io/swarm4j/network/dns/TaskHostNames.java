@@ -1,0 +1,104 @@
+package io.swarm4j.network.dns;
+
+import io.swarm4j.model.ContainerHostName;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.Template;
+import io.swarm4j.store.State;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** What tasks call themselves, and may tell others to call; all in lower case. */
+final class TaskHostNames {
+  /** Stands for what differs from task to task; no host name has it. */
+  private static final String OPEN = "\0";
+
+  private TaskHostNames() {}
+
+  /** The host name that a task is told, and the form that a container has of it. */
+  static List<String> of(State state, Service service, Task task) {
+    ServiceSpec spec = service.specAt(task.specVersion());
+    if (spec == null) {
+      return List.of();
+    }
+    String template = spec.task().container().hostname();
+    String told =
+        template == null
+            ? state.nameOf(task)
+            : expand(template, service, spec, field -> field(field, state, task));
+    if (told == null) {
+      return List.of();
+    }
+    String name = NameIndex.lower(told);
+    String ofContainer = ContainerHostName.of(name, template != null);
+    return name.equals(ofContainer) ? List.of(name) : List.of(name, ofContainer);
+  }
+
+  /** How the host names begin that a spec chooses for its tasks; null if it chooses none. */
+  static @Nullable String prefix(Service service, ServiceSpec spec) {
+    String template = spec.task().container().hostname();
+    String open = template == null ? null : expand(template, service, spec, field -> OPEN);
+    if (open == null) {
+      return null;
+    }
+    int end = open.indexOf(OPEN);
+    return ContainerHostName.of(NameIndex.lower(end < 0 ? open : open.substring(0, end)), true);
+  }
+
+  /** The service that a name would be of if nobody had chosen it: {@code web} for {@code web-2}. */
+  static String serviceOf(String name) {
+    return name.substring(0, Math.max(0, Math.max(name.lastIndexOf('-'), name.lastIndexOf('.'))));
+  }
+
+  private static String field(String name, State state, Task task) {
+    Node node = task.nodeId() == null ? null : state.node(task.nodeId());
+    NodeDescription machine = node == null ? NodeDescription.UNKNOWN : node.description();
+    return switch (name) {
+      case "Node.ID" -> String.valueOf(task.nodeId());
+      case "Node.Hostname" -> machine.hostname();
+      case "Node.Platform.OS" -> machine.platform().os();
+      case "Node.Platform.Architecture" -> machine.platform().machine();
+      case "Task.ID" -> task.id().toString();
+      case "Task.Name" -> state.nameOf(task) + "." + task.id();
+      case "Task.Slot" -> task.slot().toString();
+      default -> throw new IllegalArgumentException(name);
+    };
+  }
+
+  /** Null if it takes a variable or a file, which name servers are not told. */
+  private static @Nullable String expand(
+      String template, Service service, ServiceSpec spec, UnaryOperator<String> ofTask) {
+    Template.Values values =
+        new Template.Values() {
+          @Override
+          public String field(String name) {
+            return switch (name) {
+              case "Service.ID" -> service.id().toString();
+              case "Service.Name" -> spec.name();
+              default -> ofTask.apply(name);
+            };
+          }
+
+          @Override
+          public Map<String, String> labels() {
+            return spec.labels();
+          }
+
+          @Override
+          public @Nullable String call(Template.Call call) {
+            return null;
+          }
+        };
+    try {
+      return Template.of(template).expand("task.container.hostname", values);
+    } catch (InvalidSpecException noValue) {
+      return null;
+    }
+  }
+}
