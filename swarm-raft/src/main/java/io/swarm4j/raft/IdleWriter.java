@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
@@ -42,7 +43,7 @@ final class IdleWriter {
   private void watch() {
     try {
       while (!closed.await(LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
-        List<Thread> all = List.copyOf(Thread.getAllStackTraces().keySet());
+        List<Thread> all = threads();
         if (all.stream().anyMatch(this::waitsForTheWriter)) {
           all.stream().filter(this::isIdleWriter).forEach(Thread::interrupt);
         }
@@ -50,6 +51,16 @@ final class IdleWriter {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Without their stacks, for which the JVM would halt all of them. */
+  private static List<Thread> threads() {
+    ThreadGroup root = Thread.currentThread().getThreadGroup();
+    while (root.getParent() != null) {
+      root = root.getParent();
+    }
+    Thread[] all = new Thread[2 * root.activeCount()];
+    return List.of(Arrays.copyOf(all, root.enumerate(all)));
   }
 
   private boolean waitsForTheWriter(Thread thread) {
