@@ -57,6 +57,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What containers get of their specs, seen from inside and by the engine's own command line. */
 @Tag("docker")
@@ -275,6 +277,16 @@ class DockerRuntimeTest {
   }
 
   @Test
+  void aSecretThatCannotBeWrittenFailsItsTask() {
+    TestTask task =
+        TestTask.of(sleeper()).secret(new FileTarget("pass", "app", "0", 0400), Payload.of("s"));
+
+    assertThatThrownBy(() -> started(task))
+        .isInstanceOf(TaskFailure.class)
+        .hasMessageContaining("cannot be given to uid app");
+  }
+
+  @Test
   void rightsAndKernelSettingsReachTheContainer() throws Exception {
     ContainerSpec spec =
         sleeper()
@@ -362,16 +374,20 @@ class DockerRuntimeTest {
   void networksOfTheEngineItselfAreUsedAsTheyAre() throws Exception {
     Container onHost = started(TestTask.of(sleeper()).on("host"));
     assertThat(inspect(onHost, "{{.HostConfig.NetworkMode}}")).isEqualTo("host");
+    assertThat(run(onHost, "hostname")).isEqualTo(host.docker("info", "-f", "{{.Name}}"));
 
     Container alone = started(TestTask.of(sleeper()).on("none"));
     assertThat(run(alone, "ls /sys/class/net")).isEqualTo("lo");
   }
 
-  @Test
-  void stopSignalIsTheSpecs() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"SIGUSR1, 9", ", 8"})
+  void stopSignalIsTheSpecsOrElseTheImages(String signal, int code) throws Exception {
+    Files.writeString(dir.resolve("Dockerfile"), "FROM " + BASE + "\nSTOPSIGNAL SIGUSR2\n");
+    host.docker("build", "-q", "-t", "swarm4j/signalled", dir.toString());
+    String script = "trap 'exit 9' USR1; trap 'exit 8' USR2; echo ready; sleep 100000 & wait";
     Container container =
-        started(
-            shell("trap 'exit 9' USR1; echo ready; sleep 100000 & wait").withStopSignal("SIGUSR1"));
+        started(shell(script).withImage("swarm4j/signalled").withStopSignal(signal));
     CollectedLog log = new CollectedLog();
     try (AutoCloseable reading = container.logs(LogOptions.FOLLOW, log)) {
       log.awaitLine("ready");
@@ -379,7 +395,7 @@ class DockerRuntimeTest {
 
     await(container.stop(Duration.ofSeconds(20)));
 
-    assertThat(await(container.exit()).code()).isEqualTo(9);
+    assertThat(await(container.exit()).code()).isEqualTo(code);
   }
 
   @Test

@@ -38,6 +38,13 @@ class KernelNamesTest extends OnKernelPlane {
   }
 
   @Test
+  void aProgramMayEditTheSettingsOfItsResolver() {
+    assertThat(in("customer", 1, "echo '# mine' >> /etc/resolv.conf; cat /etc/resolv.conf"))
+        .startsWith("nameserver 10.0.9.")
+        .endsWith("# mine");
+  }
+
+  @Test
   void aContainerIsReachedByItsHostNameWhereverItMoves() {
     ServiceSpec spec = web("queue").withConstraint("node.role==worker");
     ContainerSpec named = spec.task().container().withHostname("rabbit{{.Task.Slot}}");

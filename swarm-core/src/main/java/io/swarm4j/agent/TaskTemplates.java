@@ -102,7 +102,11 @@ final class TaskTemplates implements Template.Values {
 
   private Mount mount(Mount mount) {
     String path = "task.container.mounts." + mount.target();
-    Mount filled = mount.withTarget(text(path, mount.target()));
+    Mount filled =
+        mount
+            .withTarget(text(path, mount.target()))
+            .withLabels(texts(path, mount.labels()))
+            .withDriverOptions(texts(path, mount.driverOptions()));
     return mount.source() == null ? filled : filled.withSource(text(path, mount.source()));
   }
 
@@ -120,6 +124,12 @@ final class TaskTemplates implements Template.Values {
 
   private String text(String component, String text) {
     return text.contains("{{") ? Template.of(text).expand(component, this) : text;
+  }
+
+  private Map<String, String> texts(String component, Map<String, String> written) {
+    Map<String, String> filled = new TreeMap<>();
+    written.forEach((key, value) -> filled.put(key, text(component, value)));
+    return filled;
   }
 
   private static String utf8(Payload payload) {

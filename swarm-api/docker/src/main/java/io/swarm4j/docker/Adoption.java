@@ -83,6 +83,10 @@ final class Adoption {
       if (!WORTH_KEEPING.contains(status)) {
         return false;
       }
+      if (runtime.onEngine().hasDeadSocket(found)) {
+        LOG.info("container={} is replaced: its socket ended with the node", found.getName());
+        return false;
+      }
       DockerContainer container = new DockerContainer(task, found, runtime);
       runtime.adopted(id, container);
       adopted.put(id, container);

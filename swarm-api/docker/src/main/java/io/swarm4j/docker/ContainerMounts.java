@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Mounts in the engine's terms. A missing source of a bind is the engine's to refuse. */
 final class ContainerMounts {
@@ -45,7 +46,7 @@ final class ContainerMounts {
 
   /** The spec's mounts, then the files. */
   static List<com.github.dockerjava.api.model.Mount> of(
-      List<Mount> mounts, Map<String, Path> files) {
+      List<Mount> mounts, Map<String, Path> files, Predicate<String> writable) {
     List<com.github.dockerjava.api.model.Mount> all = new ArrayList<>();
     mounts.forEach(mount -> all.add(mount(mount)));
     files.forEach(
@@ -55,7 +56,7 @@ final class ContainerMounts {
                     .withType(MountType.BIND)
                     .withSource(source.toString())
                     .withTarget(target)
-                    .withReadOnly(true)));
+                    .withReadOnly(!writable.test(target))));
     return all;
   }
 

@@ -16,6 +16,7 @@ import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ResourceRequirements;
@@ -40,6 +41,7 @@ record ContainerPlan(
     TaskContext context,
     LogDriver logDriver,
     Attachments networks,
+    List<Mount> mounts,
     Map<String, Path> files) {
 
   private ContainerSpec spec() {
@@ -53,12 +55,15 @@ record ContainerPlan(
         .withName(ContainerNames.of(context))
         .withLabels(ContainerLabels.of(owner, context))
         .withEnv(env())
-        .withHostName(ContainerHostName.of(context.hostname(), spec().hostname() != null))
         .withTty(spec.tty())
         .withStdinOpen(spec.openStdin())
         .withStopTimeout((int) Math.min(Integer.MAX_VALUE, spec.effectiveStopGrace().toSeconds()))
         .withExposedPorts(exposedPorts())
         .withHostConfig(hostConfig());
+    // On the network of its machine, a container has that one's name.
+    if (spec.hostname() != null || !networks.mode().equals("host")) {
+      command.withHostName(ContainerHostName.of(context.hostname(), spec.hostname() != null));
+    }
     if (!spec.command().isEmpty()) {
       command.withEntrypoint(spec.command());
     }
@@ -87,6 +92,11 @@ record ContainerPlan(
     return command;
   }
 
+  /** Programs may edit their {@code resolv.conf}, as they may the engine's. */
+  private boolean isWritable(String file) {
+    return !spec().readOnly() && context.files().stream().noneMatch(own -> own.path().equals(file));
+  }
+
   private List<String> env() {
     List<String> entries = new ArrayList<>(spec().hiddenEnv());
     context.env().forEach((name, value) -> entries.add(name + "=" + value));
@@ -112,7 +122,7 @@ record ContainerPlan(
             .withNetworkMode(networks.mode())
             .withPortBindings(portBindings())
             .withExtraHosts(hosts())
-            .withMounts(ContainerMounts.of(spec.mounts(), files))
+            .withMounts(ContainerMounts.of(mounts, files, this::isWritable))
             .withReadonlyRootfs(spec.readOnly())
             .withPrivileged(spec.privileges().privileged())
             .withCapAdd(capabilities(spec.privileges().capabilitiesAdd()))

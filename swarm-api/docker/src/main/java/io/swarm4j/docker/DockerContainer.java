@@ -246,10 +246,7 @@ final class DockerContainer extends SteppedContainer {
     openStdin = Boolean.TRUE.equals(found.getConfig().getStdinOpen());
     exclusive = EngineContainers.isExclusive(found);
     String wanted = context == null ? null : context.service().task().container().stopSignal();
-    stopSignal =
-        wanted == null
-            ? Objects.toString(found.getConfig().getRawValues().get("StopSignal"), DEFAULT_SIGNAL)
-            : wanted;
+    stopSignal = wanted == null ? stopSignal(found) : wanted;
     Integer pid = found.getState().getPid();
     boolean attached =
         context == null
@@ -257,6 +254,15 @@ final class DockerContainer extends SteppedContainer {
                 .anyMatch(attachment -> attachment.address().equals(address));
     return new ContainerStatus(
         found.getId(), pid == null ? 0 : pid, null, List.copyOf(ports), attached ? null : address);
+  }
+
+  /** The library has no field for it, and keeps unknown ones only at the top of an answer. */
+  private static String stopSignal(InspectContainerResponse found) {
+    return found.getRawValues().get("Config") instanceof Map<?, ?> config
+            && config.get("StopSignal") instanceof String signal
+            && !signal.isEmpty()
+        ? signal
+        : DEFAULT_SIGNAL;
   }
 
   @Override

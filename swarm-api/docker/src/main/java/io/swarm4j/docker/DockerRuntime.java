@@ -87,7 +87,8 @@ public final class DockerRuntime implements Runtime {
     this.files = new TaskFiles(engine.address(), owner);
     this.networking = builder.networking.apply(engine);
     this.admission = builder.admission;
-    this.onEngine = new EngineContainers(owner, engine, files, networking, builder.logDriver);
+    this.onEngine =
+        new EngineContainers(owner, engine, files, networking, builder.logDriver, builder.socket);
     this.callbacks = Map.copyOf(builder.callbacks);
     this.description = new EngineDescription(engine);
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
@@ -386,6 +387,7 @@ public final class DockerRuntime implements Runtime {
     private Duration answerLimit = Duration.ofSeconds(60);
     private Duration signsOfLife = Duration.ofSeconds(5);
     private LogDriver logDriver = rotating(DEFAULT_LOG_FILE_BYTES, DEFAULT_LOG_FILES);
+    private @Nullable SwarmSocket socket;
 
     private Builder(Time time, String owner) {
       this.time = time;
@@ -427,6 +429,12 @@ public final class DockerRuntime implements Runtime {
     /** The same for what has to talk to the engine, too. */
     Builder networkingBy(Function<EngineConnection, ContainerNetworking> how) {
       networking = how;
+      return this;
+    }
+
+    /** What tasks get that mount the engine's socket; null, the default, for that one itself. */
+    public Builder swarmSocket(@Nullable SwarmSocket inItsPlace) {
+      socket = inItsPlace;
       return this;
     }
 

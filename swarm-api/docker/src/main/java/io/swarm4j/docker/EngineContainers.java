@@ -10,10 +10,12 @@ import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Statistics;
 import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
@@ -28,12 +30,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What one owner does with containers of an engine. All calls block; they can be repeated when
  * their answer was lost.
  */
 final class EngineContainers {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineContainers.class);
   private static final int LAST_LINES = 5;
 
   private final String owner;
@@ -41,18 +46,21 @@ final class EngineContainers {
   private final TaskFiles files;
   private final ContainerNetworking networking;
   private final LogDriver logDriver;
+  private final @Nullable SwarmSocket socket;
 
   EngineContainers(
       String owner,
       EngineConnection engine,
       TaskFiles files,
       ContainerNetworking networking,
-      LogDriver logDriver) {
+      LogDriver logDriver,
+      @Nullable SwarmSocket socket) {
     this.owner = owner;
     this.engine = engine;
     this.files = files;
     this.networking = networking;
     this.logDriver = logDriver;
+    this.socket = socket;
   }
 
   /** All containers of the owner, whatever their state. */
@@ -67,12 +75,35 @@ final class EngineContainers {
 
   /** Creates a task's container, or finds the one that an unanswered attempt has created. */
   String create(TaskContext task) {
-    ContainerMounts.requireKnown(task.service().task().container().mounts(), engine);
+    List<Mount> mounts = task.service().task().container().mounts();
+    ContainerMounts.requireKnown(mounts, engine);
+    try {
+      return create(task, socket == null ? mounts : socket.inPlace(mounts));
+    } catch (TaskFailure refused) {
+      if (socket == null
+          || !String.valueOf(refused.getMessage()).contains(socket.file().toString())) {
+        throw refused;
+      }
+      LOG.warn(
+          "task={} gets the engine's own socket, which knows nothing of the swarm: the engine does"
+              + " not see {} of this node. If the node is a container, mount that",
+          task.name(),
+          MemoryFolder.MEMORY);
+      return create(task, mounts);
+    }
+  }
+
+  /** Whether it has a socket on which an earlier life of this node listened. */
+  boolean hasDeadSocket(InspectContainerResponse found) {
+    return socket != null && runs(found) && socket.isMountedBy(found);
+  }
+
+  private String create(TaskContext task, List<Mount> mounts) {
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
     Attachments networks =
         ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
-    Map<String, Path> mounts = files.write(task, resolver(task, networks));
-    ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts);
+    Map<String, Path> written = files.write(task, resolver(task, networks));
+    ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts, written);
     String image = task.service().task().container().image();
     CreateContainerCmd command = plan.applyTo(engine.create(image));
     // Newer engines take all networks at once, and ignore link-layer addresses that come later.

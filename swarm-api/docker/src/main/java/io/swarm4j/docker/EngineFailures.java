@@ -24,7 +24,7 @@ final class EngineFailures {
   /** Whether the engine could not be reached or did not answer, so that its answer is unknown. */
   static boolean isOutage(Throwable failure) {
     for (Throwable each = failure; each != null; each = each.getCause()) {
-      if (each instanceof DockerException) {
+      if (each instanceof DockerException || each instanceof TaskFailure) {
         return false;
       }
       if (isCutShort(each)) {

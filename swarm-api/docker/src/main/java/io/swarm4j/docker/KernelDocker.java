@@ -44,6 +44,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final Ip address;
   private final NetworkNamespace namespace;
   private final Runnable enter;
+  private volatile @Nullable SwarmSocket socket;
   private volatile @Nullable KernelLife life;
 
   private KernelDocker(
@@ -78,10 +79,18 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     return new KernelDocker(engine, address, namespace, enter);
   }
 
+  /** As {@link DockerRuntime.Builder#swarmSocket}; before the node starts. */
+  public KernelDocker swarmSocket(@Nullable SwarmSocket inItsPlace) {
+    socket = inItsPlace;
+    return this;
+  }
+
   @Override
   public Runtime create(NodeOptions options, Time time, Loop agentLoop) {
     KernelPlane.require(namespace);
-    KernelLife begun = new KernelLife(engine, address, namespace, enter, options, time);
+    DockerRuntime.Builder containers =
+        DockerRuntime.builder(time, options.name()).engine(engine).swarmSocket(socket);
+    KernelLife begun = new KernelLife(containers, address, namespace, enter, options, time);
     life = begun;
     return new ClosingRuntime(begun.runtime(), begun::leave);
   }

@@ -58,7 +58,7 @@ final class KernelLife {
   private volatile Set<InetSocketAddress> listening = Set.of();
 
   KernelLife(
-      EngineAddress engine,
+      DockerRuntime.Builder containers,
       Ip address,
       NetworkNamespace namespace,
       Runnable enter,
@@ -70,11 +70,7 @@ final class KernelLife {
     loop = time.newLoop(name + "-network");
     plane =
         KernelPlane.builder(address, time.newLoop(name + "-kernel")).namespace(namespace).build();
-    runtime =
-        DockerRuntime.builder(time, options.name())
-            .engine(engine)
-            .networkingBy(connection -> new KernelNetworking(connection, node))
-            .build();
+    runtime = containers.networkingBy(connection -> new KernelNetworking(connection, node)).build();
   }
 
   DockerRuntime runtime() {

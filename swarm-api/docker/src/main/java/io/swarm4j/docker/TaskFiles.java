@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +26,17 @@ import org.jspecify.annotations.Nullable;
  * enter, from where they are mounted. Blocks.
  */
 final class TaskFiles {
-  private static final Path MEMORY = Path.of("/dev/shm");
-
   private final EngineAddress engine;
   private final Path root;
 
   TaskFiles(EngineAddress engine, String owner) {
     this.engine = engine;
-    byte[] name = owner.getBytes(StandardCharsets.UTF_8);
-    this.root = MEMORY.resolve("swarm4j-docker-" + UUID.nameUUIDFromBytes(name));
+    this.root = MemoryFolder.of("docker", owner);
   }
 
   /** Whether files can be handed to the engine without reaching a disk. */
   boolean isPossible() {
-    return engine.isLocal() && Files.isDirectory(MEMORY);
+    return MemoryFolder.isPossible(engine);
   }
 
   /**
@@ -58,10 +54,10 @@ final class TaskFiles {
     if (!isPossible()) {
       throw failed(
           "secrets and configs need an engine on this machine, reached by a Unix socket, and "
-              + MEMORY);
+              + MemoryFolder.MEMORY);
     }
     try {
-      Folders.createPrivate(root);
+      MemoryFolder.create(root);
       Path folder = root.resolve(context.task().id().toString());
       Folders.delete(folder);
       Folders.createPrivate(folder);

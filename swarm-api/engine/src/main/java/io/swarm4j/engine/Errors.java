@@ -7,6 +7,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -42,7 +43,7 @@ final class Errors {
       return of(503, text(cause));
     }
     LOG.warn("a request failed", cause);
-    return of(500, cause.toString());
+    return of(500, cause instanceof SwarmException ? text(cause) : cause.toString());
   }
 
   /** What has failed, without the wrappings of those who waited for it. */

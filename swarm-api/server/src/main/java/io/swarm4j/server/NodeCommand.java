@@ -1,6 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.HttpClasses;
@@ -190,7 +191,8 @@ public class NodeCommand implements Callable<Integer> {
       EngineApi.check(engine);
     }
     Preloading http = Preloading.begin(new RealTime(), HttpClasses::load);
-    SwarmNode started = recovery.start(builder(), out);
+    SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(data, images);
+    SwarmNode started = recovery.start(builder(forTasks), out);
     if (started == null) {
       return;
     }
@@ -202,7 +204,7 @@ public class NodeCommand implements Callable<Integer> {
       http.await();
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
-          AutoCloseable api = serve(node, seat, metrics);
+          AutoCloseable api = serve(node, seat, metrics, forTasks);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         metrics.begin();
         work.accept(node, signal);
@@ -210,7 +212,7 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private SwarmNodeBuilder builder() {
+  private SwarmNodeBuilder builder(@Nullable SwarmSocket forTasks) {
     SwarmNodeBuilder builder = SwarmNode.builder(data).listen(listen).publishOnLocalhost(true);
     if (name != null) {
       builder.hostname(name);
@@ -218,7 +220,7 @@ public class NodeCommand implements Callable<Integer> {
     if (advertise != null) {
       builder.advertise(advertise);
     }
-    runtime.applyTo(builder, data, images);
+    runtime.applyTo(builder, data, images, forTasks);
     return builder;
   }
 
@@ -264,10 +266,11 @@ public class NodeCommand implements Callable<Integer> {
     }
   }
 
-  private AutoCloseable serve(SwarmNode node, NodeSeat seat, NodeMetrics metrics) {
+  private AutoCloseable serve(
+      SwarmNode node, NodeSeat seat, NodeMetrics metrics, @Nullable SwarmSocket forTasks) {
     return engine == null
         ? () -> {}
-        : NodeSocket.serve(engine, node, seat, metrics, runtime.engine(images), out);
+        : NodeSocket.serve(engine, node, seat, metrics, runtime.engine(images), forTasks, out);
   }
 
   private void drain(SwarmNode node) {

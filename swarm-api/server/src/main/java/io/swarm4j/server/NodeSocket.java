@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.json.Json;
@@ -33,13 +34,15 @@ final class NodeSocket {
    * Serves the Docker Engine API of a node, and tells how its clients find it.
    *
    * @param containers the engine that runs the node's containers; null if it has none
+   * @param forTasks where it is served, too
    */
-  static EngineApi serve(
+  static AutoCloseable serve(
       Path socket,
       SwarmNode node,
       NodeSeat seat,
       NodeMetrics metrics,
       @Nullable EngineAddress containers,
+      @Nullable SwarmSocket forTasks,
       PrintStream out) {
     EngineApi.Builder builder =
         EngineApi.of(seat)
@@ -49,9 +52,19 @@ final class NodeSocket {
     if (containers != null) {
       builder.engine(containers);
     }
+    if (forTasks != null) {
+      builder.unixSocket(forTasks.path());
+    }
     EngineApi api = builder.start();
     out.println("export DOCKER_HOST=" + api.hosts().get(0));
-    return api;
+    if (forTasks == null) {
+      return api;
+    }
+    forTasks.served();
+    return () -> {
+      api.close();
+      forTasks.close();
+    };
   }
 
   /**

@@ -4,6 +4,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
+import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -57,20 +58,32 @@ final class RuntimeOptions {
    *
    * @param data the node's data directory
    * @param images Java code that tasks can run
+   * @param socket for tasks that mount the engine's
    */
-  void applyTo(SwarmNodeBuilder builder, Path data, JvmImages images) {
+  void applyTo(
+      SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
     builder.images(images);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
-      builder.runtime(kernelDocker(engine, builder.advertisedHost()));
+      builder.runtime(kernelDocker(engine, builder.advertisedHost()).swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
           (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
     } else if (engine != null) {
-      String owner = "node:" + data.toAbsolutePath().normalize();
       builder.runtime(
-          (options, time, loop) -> DockerRuntime.builder(time, owner).engine(engine).build());
+          (options, time, loop) ->
+              DockerRuntime.builder(time, owner(data)).engine(engine).swarmSocket(socket).build());
     }
+  }
+
+  private static String owner(Path data) {
+    return "node:" + data.toAbsolutePath().normalize();
+  }
+
+  /** The socket for the tasks of a node that serves the Engine API; null if they can have none. */
+  @Nullable SwarmSocket swarmSocket(Path data, JvmImages images) {
+    EngineAddress engine = engine(images);
+    return engine == null ? null : SwarmSocket.of(engine, owner(data)).orElse(null);
   }
 
   /** The engine that runs containers; null if none does. */

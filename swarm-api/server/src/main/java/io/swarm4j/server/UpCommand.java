@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.UnavailableException;
@@ -71,7 +72,8 @@ final class UpCommand implements Callable<Integer> {
   private void run(@Nullable Stack stack, Path directory, EndSignal signal) throws Exception {
     SwarmNodeBuilder builder =
         SwarmNode.builder(directory).listen("127.0.0.1:0").publishOnLocalhost(true);
-    runtime.applyTo(builder, directory, JvmImages.NONE);
+    SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(directory, JvmImages.NONE);
+    runtime.applyTo(builder, directory, JvmImages.NONE, forTasks);
     try (SwarmNode node = builder.start()) {
       signal.interruptBy(node::close);
       if (!node.isMember()) {
@@ -83,7 +85,7 @@ final class UpCommand implements Callable<Integer> {
               engine == null
                   ? () -> {}
                   : NodeSocket.serve(
-                      engine, node, seat, metrics, runtime.engine(JvmImages.NONE), out);
+                      engine, node, seat, metrics, runtime.engine(JvmImages.NONE), forTasks, out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         if (stack != null && !signal.isAsked()) { // it may have been, before there was a node
           StackLaunch launch =

@@ -31,8 +31,11 @@ public final class TemplateCheck {
     container.env().forEach((name, value) -> check.text("task.container.env." + name, value));
     check.text("task.container.hostname", container.hostname());
     for (Mount mount : container.mounts()) {
-      check.text("task.container.mounts." + mount.target(), mount.source());
-      check.text("task.container.mounts." + mount.target(), mount.target());
+      String path = "task.container.mounts." + mount.target();
+      check.text(path, mount.source());
+      check.text(path, mount.target());
+      mount.labels().values().forEach(value -> check.text(path, value));
+      mount.driverOptions().values().forEach(value -> check.text(path, value));
     }
     for (PayloadReference reference : container.payloads()) {
       VersionedPayload payload = VersionedNames.payload(state, reference);
