@@ -24,12 +24,12 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
-import io.swarm4j.model.Template;
 import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Objects of the state with what data planes need of them, and nothing else: no commands or
@@ -114,10 +114,9 @@ final class Excerpts {
   private static ServiceSpec spec(ServiceSpec spec) {
     Map<String, String> labels = new TreeMap<>(spec.labels());
     String hostname = spec.task().container().hostname();
-    List<String> inName = hostname == null ? List.of() : Template.of(hostname).labels();
     labels
         .keySet()
-        .removeIf(key -> !inName.contains(key) && LABELS.stream().noneMatch(key::startsWith));
+        .removeIf(key -> !isNamedIn(hostname, key) && LABELS.stream().noneMatch(key::startsWith));
     return ServiceSpecBuilder.builder()
         .name(spec.name())
         .labels(labels)
@@ -128,6 +127,10 @@ final class Excerpts {
                 .build())
         .endpoint(spec.endpoint())
         .build();
+  }
+
+  private static boolean isNamedIn(@Nullable String template, String label) {
+    return template != null && template.contains("Labels") && template.contains(label);
   }
 
   private static ContainerSpec container(ContainerSpec told) {

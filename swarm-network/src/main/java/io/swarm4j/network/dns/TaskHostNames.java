@@ -12,12 +12,15 @@ import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** What tasks call themselves, and may tell others to call; all in lower case. */
 final class TaskHostNames {
-  /** Stands for what differs from task to task; no host name has it. */
-  private static final String OPEN = "\0";
+  /** The beginning of a template that is plainly the same for all tasks. */
+  private static final Pattern ALIKE =
+      Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");
 
   private TaskHostNames() {}
 
@@ -43,12 +46,12 @@ final class TaskHostNames {
   /** How the host names begin that a spec chooses for its tasks; null if it chooses none. */
   static @Nullable String prefix(Service service, ServiceSpec spec) {
     String template = spec.task().container().hostname();
-    String open = template == null ? null : expand(template, service, spec, field -> OPEN);
-    if (open == null) {
+    if (template == null) {
       return null;
     }
-    int end = open.indexOf(OPEN);
-    return ContainerHostName.of(NameIndex.lower(end < 0 ? open : open.substring(0, end)), true);
+    Matcher alike = ALIKE.matcher(template);
+    String begin = alike.lookingAt() ? expand(alike.group(), service, spec, field -> "") : null;
+    return begin == null ? "" : ContainerHostName.of(NameIndex.lower(begin.stripTrailing()), true);
   }
 
   /** The service that a name would be of if nobody had chosen it: {@code web} for {@code web-2}. */
@@ -96,7 +99,8 @@ final class TaskHostNames {
           }
         };
     try {
-      return Template.of(template).expand("task.container.hostname", values);
+      Template read = Template.of(template);
+      return read.calls().isEmpty() ? read.expand("task.container.hostname", values) : null;
     } catch (InvalidSpecException noValue) {
       return null;
     }

@@ -77,6 +77,7 @@ class DiscoveryTest {
     ", My-Queue.2",
     "Rabbit{{.Task.Slot}}, rabbit2",
     "rabbit{{.Task.Slot}}, rabbit2.backend",
+    "{{if eq .Task.Slot `2`}}first2{{else}}other{{end}}, first2",
     "{{.Task.Slot}}.mq.example.test, 2.mq.example.test",
     "{{.Service.Name}}_{{.Service.Labels.zone}}_{{.Task.Slot}}, my-queue_east_2"
   })

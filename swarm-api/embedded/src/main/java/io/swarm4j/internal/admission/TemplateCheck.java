@@ -74,9 +74,7 @@ public final class TemplateCheck {
         missing(
             path,
             call.function() + " \"" + call.argument() + "\"",
-            call.function().equals("env")
-                ? "a variable of the service's environment"
-                : "the target of a " + call.function() + " that the service is granted");
+            "the target of a " + call.function() + " that the service is granted");
       }
     }
   }
@@ -88,7 +86,7 @@ public final class TemplateCheck {
   private boolean has(Call call) {
     ContainerSpec container = spec.task().container();
     if (call.function().equals("env")) {
-      return container.env().containsKey(call.argument());
+      return true; // or else it is empty
     }
     boolean secret = call.function().equals("secret");
     return container.payloads().stream()

@@ -1,0 +1,239 @@
+package io.swarm4j.model;
+
+import io.swarm4j.model.TemplateTree.Action;
+import io.swarm4j.model.TemplateTree.Application;
+import io.swarm4j.model.TemplateTree.Block;
+import io.swarm4j.model.TemplateTree.Group;
+import io.swarm4j.model.TemplateTree.Literal;
+import io.swarm4j.model.TemplateTree.Mistake;
+import io.swarm4j.model.TemplateTree.Part;
+import io.swarm4j.model.TemplateTree.Reference;
+import io.swarm4j.model.TemplateTree.Term;
+import io.swarm4j.model.TemplateTree.Text;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Fills a {@link Template} in, once. */
+final class TemplateRun {
+  /** Characters that it may make; each step counts as some, so that loops in loops end, too. */
+  private static final long MOST_WORK = 20_000_000;
+
+  private static final int WORK_OF_STEP = 20;
+  private static final String OF_SERVICE =
+      "a label, secret, config or variable that this service has";
+
+  private final Template.Values values;
+  private final BiConsumer<String, Mistake> mistakes;
+  private final StringBuilder out = new StringBuilder();
+
+  /** The variables of the blocks, the innermost first; the dot is one of them. */
+  private final Deque<Map<String, Object>> scopes = new ArrayDeque<>();
+
+  private long work;
+
+  private TemplateRun(Template.Values values, BiConsumer<String, Mistake> mistakes) {
+    this.values = values;
+    this.mistakes = mistakes;
+  }
+
+  /**
+   * The outcome.
+   *
+   * @param mistakes is told each action that has no value
+   */
+  static String of(List<Part> parts, Template.Values values, BiConsumer<String, Mistake> mistakes) {
+    TemplateRun run = new TemplateRun(values, mistakes);
+    run.scopes.push(new HashMap<>(Map.of(Reference.ROOT, new Group(""))));
+    for (Part part : parts) {
+      run.report(part);
+    }
+    return run.out.toString();
+  }
+
+  private void report(Part part) {
+    if (part instanceof Text text) {
+      out.append(text.text());
+    } else if (work <= MOST_WORK) {
+      int depth = scopes.size();
+      try {
+        run(part);
+      } catch (Located failed) {
+        mistakes.accept(failed.source, failed.mistake);
+        while (scopes.size() > depth) {
+          scopes.pop();
+        }
+      }
+    }
+  }
+
+  /** A mistake, and what it is of. */
+  private static final class Located extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final String source;
+    private final Mistake mistake;
+
+    Located(String source, Mistake mistake) {
+      super(null, null, false, false);
+      this.source = source;
+      this.mistake = mistake;
+    }
+  }
+
+  private void run(Part part) {
+    if (part instanceof Text text) {
+      work += text.text().length();
+      out.append(text.text());
+      return;
+    }
+    Action action = part instanceof Block block ? block.head() : (Action) part;
+    try {
+      Object value = value(action.value());
+      if (part instanceof Block block) {
+        run(block, value);
+      } else if (action.variables().isEmpty()) {
+        out.append(TemplateFunctions.text(value));
+      } else {
+        set(action, 0, value);
+      }
+    } catch (Mistake mistake) {
+      throw new Located(action.source(), mistake);
+    }
+  }
+
+  private void run(Block block, Object value) {
+    if (block.keyword().equals("range") && !(value instanceof Map)) {
+      throw new Mistake(".Service.Labels to range over");
+    } else if (!TemplateFunctions.isTrue(value)) {
+      turn(block, false, value, value);
+    } else if (block.keyword().equals("range")) {
+      ((Map<?, ?>) value).forEach((key, each) -> turn(block, true, key, each));
+    } else {
+      turn(block, true, value, value);
+    }
+  }
+
+  /** Runs the body of a block once, or else what comes after its {@code else}. */
+  private void turn(Block block, boolean body, Object key, Object value) {
+    spend(0);
+    scopes.push(new HashMap<>());
+    if (body && !block.keyword().equals("if")) {
+      scopes.element().put(Reference.DOT, value);
+    }
+    int variables = block.head().variables().size();
+    for (int i = 0; i < variables; i++) {
+      set(block.head(), i, i == variables - 1 ? value : key);
+    }
+    (body ? block.body() : block.otherwise()).forEach(this::run);
+    scopes.pop();
+  }
+
+  private void set(Action action, int index, Object value) {
+    String name = action.variables().get(index);
+    (action.declares() ? scopes.element() : scopeOf(name)).put(name, value);
+  }
+
+  private Map<String, Object> scopeOf(String variable) {
+    return scopes.stream()
+        .filter(scope -> scope.containsKey(variable))
+        .findFirst()
+        .orElseThrow(() -> new Mistake("a variable that has a value"));
+  }
+
+  private void spend(long characters) {
+    work += WORK_OF_STEP + characters;
+    if (work > MOST_WORK) {
+      throw new Mistake("fewer loops in each other, and a shorter outcome");
+    }
+  }
+
+  private Object value(Term term) {
+    Object value;
+    if (term instanceof Literal literal) {
+      value = literal.value();
+    } else if (term instanceof Reference reference) {
+      String name = reference.variable();
+      value = field(Objects.requireNonNull(scopeOf(name).get(name)), reference.path());
+    } else {
+      value = apply((Application) term);
+    }
+    spend(value instanceof Group ? 0 : TemplateFunctions.text(value).length());
+    return value;
+  }
+
+  private Object field(Object of, String path) {
+    if (path.isEmpty()) {
+      return of;
+    } else if (of instanceof Map<?, ?> labels) {
+      return present(labels.get(path), "label " + path);
+    } else if (!(of instanceof Group group)) {
+      throw Mistake.unknown();
+    } else {
+      return field(group.path().isEmpty() ? path : group.path() + "." + path);
+    }
+  }
+
+  private Object field(String path) {
+    if (Template.FIELDS.contains(path)) {
+      return values.field(path);
+    } else if ((path + ".").startsWith(Group.LABELS + ".")) {
+      String key = path.substring(Math.min(path.length(), Group.LABELS.length() + 1));
+      return field(new TreeMap<>(values.labels()), key);
+    } else if (Group.exists(path)) {
+      return new Group(path);
+    }
+    throw Mistake.unknown();
+  }
+
+  private static Object present(@Nullable Object value, String what) {
+    if (value == null) {
+      throw new Located(what, new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE));
+    }
+    return value;
+  }
+
+  private Object apply(Application application) {
+    String name = application.function();
+    if (name.equals("and") || name.equals("or")) {
+      return firstThatIs(
+          name.equals("or"),
+          TemplateFunctions.count(name, application.arguments(), 1, Integer.MAX_VALUE));
+    }
+    List<Object> arguments = new ArrayList<>();
+    application.arguments().forEach(each -> arguments.add(value(each)));
+    if (name.equals("join") && !arguments.isEmpty()) {
+      spend((long) arguments.size() * TemplateFunctions.text(arguments.get(0)).length());
+    }
+    if (!TemplateFunctions.LOOK_UPS.contains(name)) {
+      return TemplateFunctions.apply(name, arguments);
+    }
+    String argument =
+        TemplateFunctions.string(TemplateFunctions.count(name, arguments, 1, 1).get(0));
+    String found = values.call(new Template.Call(name, argument));
+    if (found == null && !name.equals("env")) {
+      // By its source: the argument may be the content of a secret.
+      throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE);
+    }
+    return Objects.requireNonNullElse(found, "");
+  }
+
+  /** The last if none is; those after it are not looked at. */
+  private Object firstThatIs(boolean truth, List<Term> terms) {
+    Object value = truth;
+    for (Term term : terms) {
+      value = value(term);
+      if (TemplateFunctions.isTrue(value) == truth) {
+        break;
+      }
+    }
+    return value;
+  }
+}
