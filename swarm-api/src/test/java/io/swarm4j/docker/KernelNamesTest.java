@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.engine.EngineApi;
-import io.swarm4j.internal.Guests;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
@@ -129,7 +129,9 @@ class KernelNamesTest extends OnKernelPlane {
       docker.run("rm", "-f", "guest").ok();
       assertThat(
               swarm.await(
-                  view -> view.services().stream().noneMatch(each -> Guests.isGuest(each.spec())),
+                  view ->
+                      view.services().stream()
+                          .noneMatch(each -> GuestServices.isGuest(each.spec())),
                   LONG))
           .isTrue();
       assertThat(docker.run("run", "--rm", "--network", "backend", "swarm4j/base", "true").err())

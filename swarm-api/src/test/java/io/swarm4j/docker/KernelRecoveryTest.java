@@ -50,6 +50,14 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
+  void rulesThatAFirewallHasFlushedComeBackByThemselves() {
+    HOSTS.host(1).shell("nft delete table ip swarm4j");
+
+    everyNodeAnswers(5000);
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+  }
+
+  @Test
   void theDoctorNamesWhatOthersHaveChangedOnANodeAndRepairsIt() {
     assertThat(swarm.doctor().check())
         .allMatch(Diagnosis::isHealthy)

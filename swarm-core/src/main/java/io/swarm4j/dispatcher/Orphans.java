@@ -1,8 +1,10 @@
 package io.swarm4j.dispatcher;
 
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
@@ -23,12 +25,14 @@ public final class Orphans {
    */
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {
-      boolean kept =
-          task.isDesiredAlive() && tx.specOf(task).disconnect() instanceof DisconnectPolicy.Keep;
-      if (!kept) {
+      if (!task.isDesiredAlive() || !isKept(tx.specOf(task))) {
         orphan(tx, task, node, why);
       }
     }
+  }
+
+  private static boolean isKept(ServiceSpec spec) {
+    return spec.disconnect() instanceof DisconnectPolicy.Keep || GuestServices.isGuest(spec);
   }
 
   private static void orphan(Transaction tx, Task task, NodeId node, String why) {

@@ -1,11 +1,11 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Drain;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Task;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +71,11 @@ final class Drains {
     Instant since = begun == null ? tx.now() : begun.since();
     int tasks =
         begun == null
-            ? (int) tx.tasksOn(node.id()).stream().filter(Task::isDesiredAlive).count()
+            ? (int)
+                tx.tasksOn(node.id()).stream()
+                    .filter(
+                        task -> task.isDesiredAlive() && !GuestServices.isGuest(tx.specOf(task)))
+                    .count()
             : begun.tasks();
     return new Drain(since, since.plus(timeout(node)), tasks);
   }

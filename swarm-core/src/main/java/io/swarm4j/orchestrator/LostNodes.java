@@ -2,6 +2,7 @@ package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.DisconnectPolicy.Survivor;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
@@ -98,7 +99,10 @@ final class LostNodes {
       return false;
     }
     Node node = tx.node(task.nodeId());
-    return node == null || (node.mustBeEmpty() && !task.state().isBefore(TaskState.ASSIGNED));
+    return node == null
+        || (node.mustBeEmpty()
+            && !task.state().isBefore(TaskState.ASSIGNED)
+            && !GuestServices.isGuest(tx.specOf(task)));
   }
 
   /** Whether a task's node is known to be out of reach. */

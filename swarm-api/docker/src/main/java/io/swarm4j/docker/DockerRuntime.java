@@ -10,9 +10,9 @@ import io.swarm4j.agent.OpenContainers;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
-import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
@@ -148,7 +148,7 @@ public final class DockerRuntime implements Runtime {
       check.that(false, Fault.Code.UNSUPPORTED, "privileges", task.name(), objection);
     }
     check.orThrow();
-    if (Guests.isGuest(task.service())) {
+    if (GuestServices.isGuest(task.service())) {
       return host(new GuestContainer(task, this));
     }
     DockerContainer container = new DockerContainer(task, this);

@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.TaskId;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -11,12 +12,12 @@ final class GuestLabels {
 
   /** The labels of the container that a task stands for. */
   static Map<String, String> of(String owner, TaskId task) {
-    return Map.of(ContainerLabels.OWNER, owner, Guests.LABEL, task.toString());
+    return Map.of(ContainerLabels.OWNER, owner, GuestServices.LABEL, task.toString());
   }
 
   /** The task that a container stands for by its labels; null if it is none of these. */
   static @Nullable TaskId task(@Nullable Map<String, String> labels) {
-    String text = labels == null ? null : labels.get(Guests.LABEL);
+    String text = labels == null ? null : labels.get(GuestServices.LABEL);
     return text == null ? null : TaskId.parse(text);
   }
 }

@@ -28,6 +28,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 /** The parts of a {@link KernelDocker} from one start of its node to the end. Thread-safe. */
 final class KernelLife {
   private static final Logger LOG = LoggerFactory.getLogger(KernelLife.class);
+  private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
 
   private final String address;
   private final Runnable enter;
@@ -118,7 +120,22 @@ final class KernelLife {
             .onThread(enter)
             .build();
     loop.execute(() -> follow(made, start, states, feed));
+    loop.schedule(FLUSH_CHECK, this::watchForFlush);
     node.complete(made);
+  }
+
+  private void watchForFlush() {
+    plane
+        .restoreIfFlushed()
+        .whenComplete(
+            (restored, failure) -> {
+              if (failure != null) {
+                LOG.debug("the rules of the host are looked at again", failure);
+              } else if (restored) {
+                LOG.warn("the swarm's rules of nftables were gone, and are in place again");
+              }
+              loop.schedule(FLUSH_CHECK, this::watchForFlush);
+            });
   }
 
   private void follow(KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {

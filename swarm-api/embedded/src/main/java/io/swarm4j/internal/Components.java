@@ -6,6 +6,7 @@ import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.allocator.OverlayKeys;
 import io.swarm4j.orchestrator.ConstraintEnforcer;
 import io.swarm4j.orchestrator.DependencyGate;
+import io.swarm4j.orchestrator.GuestTasks;
 import io.swarm4j.orchestrator.JobScheduler;
 import io.swarm4j.orchestrator.PayloadChanges;
 import io.swarm4j.orchestrator.Preemption;
@@ -40,6 +41,7 @@ public final class Components {
         new Allocator(allocation),
         new OverlayKeys(Chance.secure()),
         scheduler,
+        new GuestTasks(),
         new Rebalancer(restarts, placement),
         new Preemption(restarts, scheduler::findVictims),
         new TaskReaper());

@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
@@ -10,7 +11,6 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
-import io.swarm4j.model.Placement;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Nodes send each other the records of this class, which therefore only grow at their ends.
  */
 public final class Guests {
-  /** Marks the service of a container; its value is the container's name, if it was given one. */
-  public static final String LABEL = "io.swarm4j.guest";
-
   private Guests() {}
 
   /**
@@ -76,11 +73,6 @@ public final class Guests {
     public Place {
       networks = List.copyOf(networks);
     }
-  }
-
-  /** Whether a service stands for such a container. */
-  public static boolean isGuest(ServiceSpec spec) {
-    return spec.labels().containsKey(LABEL);
   }
 
   /**
@@ -157,7 +149,7 @@ public final class Guests {
     }
     TaskSpec task =
         TaskSpec.of(guest.image())
-            .withPlacement(onlyOn(node))
+            .withPlacement(GuestServices.on(node))
             .withNetworks(List.copyOf(places.values()))
             .withRestart(
                 RestartPolicy.builder().condition(RestartPolicy.RestartCondition.NONE).build());
@@ -168,11 +160,7 @@ public final class Guests {
     return ServiceSpec.of(name, guest.image())
         .withTask(task)
         .withEndpoint(new EndpointSpec(EndpointSpec.EndpointMode.DNSRR, List.of()))
-        .withLabels(Map.of(LABEL, guest.name()));
-  }
-
-  private static Placement onlyOn(NodeId node) {
-    return Placement.constrained("node.id==" + node);
+        .withLabels(Map.of(GuestServices.LABEL, guest.name()));
   }
 
   /** Gives the addresses of a container back; does nothing if it is not one of that node. */
@@ -180,15 +168,14 @@ public final class Guests {
     Service service = tx.service(id);
     if (service != null
         && !service.isRemoved()
-        && isGuest(service.spec())
-        && service.spec().task().placement().equals(onlyOn(node))) {
+        && node.equals(GuestServices.nodeOf(service.spec()))) {
       tx.put(service.withRemoved(tx.now()));
     }
   }
 
   /** What uses a network, for people. */
   static String userOfNetwork(Service service) {
-    String container = service.spec().labels().get(LABEL);
+    String container = service.spec().labels().get(GuestServices.LABEL);
     return container == null
         ? "service " + service.name()
         : ("container " + container).strip() + " of a node's engine";

@@ -1,7 +1,7 @@
 package io.swarm4j.engine;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
@@ -37,7 +37,7 @@ final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
 
   private void sweep(Task task, View view) {
     Service service = task.state().isTerminal() ? view.service(task.serviceId()) : null;
-    if (service != null && !service.isRemoved() && Guests.isGuest(service.spec())) {
+    if (service != null && !service.isRemoved() && GuestServices.isGuest(service.spec())) {
       remover.accept(service.id());
     }
   }

@@ -9,7 +9,7 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.ServiceJson;
 import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.engine.json.ServiceTexts;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
@@ -46,7 +46,7 @@ final class ServiceRoutes {
     boolean counts = call.query().flag("status");
     List<Service> found =
         view.services().stream()
-            .filter(service -> !service.isRemoved() && !Guests.isGuest(service.spec()))
+            .filter(service -> !service.isRemoved() && !GuestServices.isGuest(service.spec()))
             .filter(service -> filters.prefix("id", service.id().toString()))
             .filter(service -> filters.prefix("name", service.name()))
             .filter(service -> filters.labels("label", service.spec().labels()))
@@ -148,7 +148,8 @@ final class ServiceRoutes {
   private static Service find(Swarm swarm, Call call) {
     String reference = call.variable("id");
     Service found = swarm.services().get(reference);
-    if (Guests.isGuest(found.spec()) || !Access.isMeant(reference, found.name(), found.id())) {
+    if (GuestServices.isGuest(found.spec())
+        || !Access.isMeant(reference, found.name(), found.id())) {
       throw NotFoundException.of("service", reference);
     }
     return found;

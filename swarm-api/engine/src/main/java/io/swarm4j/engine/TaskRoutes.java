@@ -4,7 +4,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.TaskJson;
 import io.swarm4j.engine.json.TaskTexts;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -69,7 +69,7 @@ final class TaskRoutes {
 
   private static boolean isOfGuest(Task task, View view) {
     Service service = view.service(task.serviceId());
-    return service != null && Guests.isGuest(service.spec());
+    return service != null && GuestServices.isGuest(service.spec());
   }
 
   private static boolean matches(Task task, Filters filters, View view) {

@@ -2,6 +2,7 @@ package io.swarm4j.internal.explain;
 
 import io.swarm4j.LeavingTask;
 import io.swarm4j.LeavingTask.Stage;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node;
@@ -42,14 +43,18 @@ public final class LeavingTasks {
   /** Whether no task is left on a node. */
   public static boolean isEmpty(View view, NodeId id) {
     Node node = view.node(id);
-    return node == null || view.tasksOn(id).stream().noneMatch(task -> isThere(node, task));
+    return node == null || view.tasksOn(id).stream().noneMatch(task -> isThere(view, node, task));
   }
 
-  /** Not one that still waits for a node, or that an unreachable node cannot report as ended. */
-  private static boolean isThere(Node node, Task task) {
+  /**
+   * Not one that still waits for a node, that an unreachable node cannot report as ended, or that
+   * stands for a container of somebody else.
+   */
+  private static boolean isThere(View view, Node node, Task task) {
     return !task.state().isBefore(TaskState.ASSIGNED)
         && !task.state().isTerminal()
-        && (task.isDesiredAlive() || node.status().state() == NodeState.READY);
+        && (task.isDesiredAlive() || node.status().state() == NodeState.READY)
+        && !GuestServices.isGuest(view.specOf(task));
   }
 
   /** All tasks that have to leave a node and are still there. */
@@ -68,7 +73,7 @@ public final class LeavingTasks {
 
   private boolean mustLeave(Node node, Task task) {
     Service service = view.service(task.serviceId());
-    if (service == null || !isThere(node, task)) {
+    if (service == null || !isThere(view, node, task)) {
       return false;
     } else if (!task.isDesiredAlive() || node.spec().availability() == Availability.DRAIN) {
       return true;

@@ -3,8 +3,8 @@ package io.swarm4j.engine.json;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.event.Relocation;
 import io.swarm4j.event.SwarmEvent;
-import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Config;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Secret;
@@ -82,7 +82,7 @@ public record EventJson(
 
   private static @Nullable EventJson service(
       SwarmEvent event, String action, @Nullable Service before, Service after) {
-    if (Guests.isGuest(after.spec())) {
+    if (GuestServices.isGuest(after.spec())) {
       return null; // it stands for a container, of which the engine tells
     }
     Map<String, String> attributes = new TreeMap<>();

@@ -2,7 +2,7 @@ package io.swarm4j.engine.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
@@ -156,7 +156,7 @@ public final class NetworkJson {
   }
 
   private static String nameOf(Task task, View view) {
-    String guest = view.specOf(task).labels().get(Guests.LABEL);
+    String guest = view.specOf(task).labels().get(GuestServices.LABEL);
     return guest == null || guest.isEmpty() ? view.nameOf(task) + "." + task.id() : guest;
   }
 

@@ -124,6 +124,26 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
+  /**
+   * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
+   * firewall. Much cheaper than {@link #diagnose}.
+   *
+   * @return whether they were
+   */
+  public CompletionStage<Boolean> restoreIfFlushed() {
+    return onLoop(
+        () -> {
+          KernelConfig present = inForce;
+          if (present == null || kernel.hasTable()) {
+            return false;
+          }
+          certain = false;
+          kernel.replace(present);
+          certain = true;
+          return true;
+        });
+  }
+
   /** A task's namespace is gone, or is about to go: nothing is changed there any more. */
   public void forget(String task) {
     loop.execute(

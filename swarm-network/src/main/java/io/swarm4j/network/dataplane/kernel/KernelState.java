@@ -92,6 +92,12 @@ final class KernelState {
     }
   }
 
+  /** Whether the host still has the table that {@link #replace} has made. */
+  boolean hasTable() {
+    return lines("nft", "list", "tables").stream()
+        .anyMatch(words -> List.of(words).equals(List.of("table", Family.V4.word, NatTable.NAME)));
+  }
+
   private void removeIpv6() {
     if (list(namespace, Family.V6) != null) {
       nft(namespace, Family.V6.removal());

@@ -1,0 +1,73 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Internal;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskBuilder;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Transaction;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the tasks of {@link GuestServices} to the node of their container where the scheduler does
+ * not, as if it is drained, and removes the services with that node.
+ */
+@Internal
+public final class GuestTasks implements Reconciler {
+
+  @Override
+  public void begin(Control control, Transaction tx) {
+    lookAtAll(tx);
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    boolean nodeRemoved = false;
+    for (Change change : changes) {
+      if (change.after() instanceof Task task && isRefused(task)) {
+        lookAt(tx, tx.service(task.serviceId()));
+      }
+      nodeRemoved |= change.after() == null && change.before() instanceof Node;
+    }
+    if (nodeRemoved) {
+      lookAtAll(tx);
+    }
+  }
+
+  private static boolean isRefused(Task task) {
+    return task.state() == TaskState.PENDING && !task.status().err().isEmpty();
+  }
+
+  private static void lookAtAll(Transaction tx) {
+    List.copyOf(tx.services()).forEach(service -> lookAt(tx, service));
+  }
+
+  private static void lookAt(Transaction tx, @Nullable Service service) {
+    NodeId node = service == null ? null : GuestServices.nodeOf(service.spec());
+    if (service == null || node == null || service.isRemoved()) {
+      return;
+    } else if (tx.node(node) == null) {
+      tx.put(service.withRemoved(tx.now()));
+      return;
+    }
+    for (Task task : tx.tasksOf(service.id())) {
+      if (isRefused(task) && task.isDesiredAlive()) {
+        tx.put(
+            TaskBuilder.builder(task)
+                .nodeId(node)
+                .status(
+                    TaskStatus.of(TaskState.ASSIGNED, tx.now(), "its container is on this node"))
+                .build());
+      }
+    }
+  }
+
+  @Override
+  public void end() {}
+}
