@@ -15,6 +15,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.DockerHosts.Host;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,9 +39,15 @@ class KernelRecoveryTest extends OnKernelPlane {
     String worker = hostname(client);
     NODES.get(NAMES.indexOf(worker)).detach();
     swarm.nodes().halt(worker);
+    Host host = HOSTS.host(NAMES.indexOf(worker));
+    String bridge = "s4jb" + swarm.networks().get("ingress").vni();
+    String linkAddress = "ip -o link show " + bridge + " | grep -o 'ether [^ ]*'";
+    String intended = host.shell(linkAddress);
+    host.shell("ip link set " + bridge + " address 7a:00:00:00:00:01"); // as after a reboot
     swarm.nodes().join(NodeOptions.worker(worker));
     awaitState(worker, NodeState.READY);
     converged("balance");
+    assertThat(host.shell(linkAddress)).isEqualTo(intended);
 
     run(web("latecomer").withReplicas(2));
     int slot = Integer.parseInt(client.slot().toString());

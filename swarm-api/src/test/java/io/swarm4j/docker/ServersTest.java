@@ -151,6 +151,14 @@ class ServersTest {
           .hasMessageContaining("container guest");
       docker.run("rm", "-f", "guest").ok();
       assertThat(one.swarm().await(view -> view.services().isEmpty(), LONG)).isTrue();
+
+      docker.run("run", "-d", "--name", "left", "--network", "back", BASE, "sleep", "1000").ok();
+      one.swarm().services().remove(one.swarm().services().list().get(0).name());
+      assertThat(one.swarm().await(view -> view.services().isEmpty(), LONG)).isTrue();
+      String alone =
+          "for i in $(seq 300); do [ -e /sys/class/net/eth0 ] || exit 0; sleep 0.1; done; exit 1";
+      docker.run("exec", "left", "sh", "-c", alone).ok(); // it has lost its address with its place
+      docker.run("rm", "-f", "left").ok();
       one.swarm().networks().remove("back");
 
       docker.run("network", "create", "own").ok();

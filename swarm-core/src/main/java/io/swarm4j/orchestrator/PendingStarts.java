@@ -6,6 +6,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
@@ -259,17 +260,30 @@ final class PendingStarts {
   }
 
   /** A task that found no node at first has one now: what it waits for is its turn again. */
-  void placed(Transaction tx, TaskId id) {
-    Start start = starts.get(id);
-    Task task = start == null ? null : tx.task(id);
-    if (start != null
-        && task != null
-        && task.desiredState() == TaskState.READY
-        && !task.state().isBefore(TaskState.ASSIGNED)
-        && !task.state().isTerminal()
-        && !isHeld(task)) {
-      tx.put(task.withStatus(task.status().because(start.reason(), "")));
+  void placed(Transaction tx, Task changed) {
+    Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
+    if (task == null
+        || task.desiredState() != TaskState.READY
+        || task.state().isBefore(TaskState.ASSIGNED)
+        || task.state().isTerminal()
+        || isHeld(task)) {
+      return;
     }
+    Start start = starts.get(task.id());
+    if (start != null) {
+      tx.put(task.withStatus(task.status().because(start.reason(), "")));
+    } else if (waitedForServices(tx, task)) {
+      TaskWrites.release(tx, task);
+    }
+  }
+
+  /** Of a task that has no start here; one that follows a living task waits for that instead. */
+  private static boolean waitedForServices(Transaction tx, Task task) {
+    Takeover takeover = task.takeover();
+    return !tx.specOf(task).task().dependsOn().isEmpty()
+        && (takeover == null
+            || takeover.startsFirst()
+            || Takeovers.predecessors(tx, task).isEmpty());
   }
 
   private static boolean isHeld(Task task) {

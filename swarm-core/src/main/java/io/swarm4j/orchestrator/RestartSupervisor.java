@@ -125,7 +125,7 @@ public final class RestartSupervisor implements Reconciler {
         starts.toldToEnd(tx, task.id());
       }
     } else {
-      starts.placed(tx, task.id());
+      starts.placed(tx, task);
       takeovers.consider(tx, task);
     }
     if (removed && tx.tasksIn(task.serviceId(), task.slot()).isEmpty()) {

@@ -156,9 +156,25 @@ final class GuestContainer implements Container {
         .work()
         .call(
             () -> {
+              leaveOverlays();
               runtime.removed(this);
               return null;
             });
+  }
+
+  /** A container that outlives its place must not keep addresses that others will get. */
+  private void leaveOverlays() {
+    String present = id;
+    try {
+      if (present != null) {
+        runtime.onEngine().leaveOverlays(present);
+      }
+    } catch (RuntimeException failure) {
+      if (!EngineFailures.isNotFound(failure)) {
+        LOG.warn(
+            "container={} has lost its place on the swarm's networks; remove it", present, failure);
+      }
+    }
   }
 
   @Override

@@ -108,7 +108,7 @@ final class KernelNetworking implements ContainerNetworking {
     try {
       networks.provide(name, overlay, mtu);
     } catch (DockerException refused) {
-      throw failure("cannot make the network " + name + ": " + refused.getMessage());
+      throw failure("cannot make the network " + name + ": " + EngineFailures.text(refused));
     }
   }
 

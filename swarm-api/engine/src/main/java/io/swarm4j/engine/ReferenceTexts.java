@@ -83,6 +83,7 @@ final class ReferenceTexts {
           text(
               "ServiceSpec\\.task\\.container\\.configs",
               fault -> isUnknown(fault) ? "config not found: " + fault.value() : afterColon(fault)),
+          text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString), // with the kernel's words
           text(".*", ReferenceTexts::afterColon));
 
   private ReferenceTexts() {}

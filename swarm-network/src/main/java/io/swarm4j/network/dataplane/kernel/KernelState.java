@@ -260,6 +260,8 @@ final class KernelState {
         ip.addAll(OverlayDevices.createBridge(overlay, overlay.mtu(mtu())));
       } else if (!OverlayDevices.isPlaced(bridge, overlay)) {
         ip.addAll(OverlayDevices.move(overlay));
+      } else {
+        ip.add(OverlayDevices.setLinkAddress(overlay));
       }
       if (bridge == null
           || !present.containsKey(overlay.vxlan())

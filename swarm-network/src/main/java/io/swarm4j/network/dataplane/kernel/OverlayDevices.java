@@ -68,8 +68,13 @@ final class OverlayDevices {
     String bridge = overlay.bridge();
     return List.of(
         "addr flush dev " + bridge + " scope global",
-        "link set " + bridge + " address " + linkAddress(overlay.address()),
+        setLinkAddress(overlay),
         "addr add " + address(overlay) + " dev " + bridge);
+  }
+
+  /** After a reboot an engine makes the bridges of its networks, with random ones. */
+  static String setLinkAddress(Overlay overlay) {
+    return "link set " + overlay.bridge() + " address " + linkAddress(overlay.address());
   }
 
   /** The {@code ip} commands that give an overlay's bridge its IPv6 address, for use at once. */

@@ -1,0 +1,40 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.Dependency.DependencyCondition;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.ServiceSpec;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class DependenciesWithoutANodeTest {
+  private static final Duration A_WHILE = Duration.ofMinutes(1);
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTaskThatWaitsForANodeAndForAServiceRunsOnceItHasBoth(boolean serviceFirst) {
+    try (SimSwarm sim = SimSwarm.workers(2)) {
+      sim.nodes().availability("w1", Availability.PAUSE);
+      sim.nodes().availability("w2", Availability.PAUSE);
+      sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==w2"));
+      ServiceSpec web = ServiceSpec.of("web", "nginx").withConstraint("node.hostname==w1");
+      Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
+      sim.services().create(web.withTask(web.task().withDependsOn(List.of(db))));
+      sim.pass(A_WHILE);
+      Runnable service = () -> sim.nodes().availability("w2", Availability.ACTIVE);
+      Runnable node = () -> sim.nodes().availability("w1", Availability.ACTIVE);
+
+      (serviceFirst ? service : node).run();
+      sim.pass(A_WHILE);
+      assertThat(sim.running("web")).isEmpty();
+
+      (serviceFirst ? node : service).run();
+      sim.pass(A_WHILE);
+      assertThat(sim.running("web")).hasSize(1);
+    }
+  }
+}
