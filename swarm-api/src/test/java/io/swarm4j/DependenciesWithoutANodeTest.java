@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Dependency.DependencyCondition;
+import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,9 +23,7 @@ class DependenciesWithoutANodeTest {
       sim.nodes().availability("w1", Availability.PAUSE);
       sim.nodes().availability("w2", Availability.PAUSE);
       sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==w2"));
-      ServiceSpec web = ServiceSpec.of("web", "nginx").withConstraint("node.hostname==w1");
-      Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
-      sim.services().create(web.withTask(web.task().withDependsOn(List.of(db))));
+      sim.services().create(web());
       sim.pass(A_WHILE);
       Runnable service = () -> sim.nodes().availability("w2", Availability.ACTIVE);
       Runnable node = () -> sim.nodes().availability("w1", Availability.ACTIVE);
@@ -36,5 +36,27 @@ class DependenciesWithoutANodeTest {
       sim.pass(A_WHILE);
       assertThat(sim.running("web")).hasSize(1);
     }
+  }
+
+  @Test
+  void oneThatIsKeptOnALostNodeLeavesTheLogAlone() {
+    try (SimSwarm sim = SimSwarm.workers(2)) {
+      sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==none"));
+      sim.services().create(web().withDisconnect(new DisconnectPolicy.Keep()));
+      sim.pass(A_WHILE);
+      sim.nodes().halt("w1");
+      sim.pass(A_WHILE);
+      long revision = sim.swarm.view().revision();
+
+      sim.pass(A_WHILE);
+
+      assertThat(sim.swarm.view().revision()).isEqualTo(revision);
+    }
+  }
+
+  private static ServiceSpec web() {
+    ServiceSpec web = ServiceSpec.of("web", "nginx").withConstraint("node.hostname==w1");
+    Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
+    return web.withTask(web.task().withDependsOn(List.of(db)));
   }
 }

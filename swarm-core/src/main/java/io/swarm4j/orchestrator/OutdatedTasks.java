@@ -74,22 +74,24 @@ public final class OutdatedTasks {
    * the new version.
    */
   private static boolean hasOldPayload(State state, ContainerSpec spec, Task task) {
-    ContainerStatus container = task.status().container();
-    if (container == null || container.payloads().isEmpty()) {
-      return false;
-    }
     for (PayloadReference reference : spec.payloads()) {
       if (reference.onChange() == ChangePolicy.RESTART) {
         VersionedPayload latest = VersionedNames.payload(state, reference);
-        if (latest != null
-            && container.payloads().stream()
-                .anyMatch(
-                    old -> reference.follows(old) && old.version() < latest.which().version())) {
+        if (latest != null && lacks(task, reference, latest)) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  /** A task tells its versions when it starts; one that waits may have got older ones by now. */
+  private static boolean lacks(Task task, PayloadReference reference, VersionedPayload latest) {
+    ContainerStatus container = task.status().container();
+    return container == null
+        ? task.holdsNode() && latest.meta().createdAt().isAfter(task.meta().createdAt())
+        : container.payloads().stream()
+            .anyMatch(old -> reference.follows(old) && old.version() < latest.which().version());
   }
 
   private static boolean isEnvUnknown(Service service, Task task) {

@@ -201,7 +201,10 @@ final class PendingStarts {
 
   /** A fenced task is waited for as long as its node is in reach, any other for a while. */
   private void giveUpLater(Transaction tx, TaskId predecessor) {
-    Task task = Objects.requireNonNull(tx.task(predecessor));
+    Task task = tx.task(predecessor);
+    if (task == null) {
+      return; // deleted in the turn in which it was told to end, as the next change will tell
+    }
     ServiceSpec spec = tx.specOf(task);
     Node node = nodeOf(tx, task);
     if (!spec.isFenced()) {
@@ -259,14 +262,18 @@ final class PendingStarts {
     }
   }
 
-  /** A task that found no node at first has one now: what it waits for is its turn again. */
+  /**
+   * A task that found no node at first has one now, or its node is back: what it waits for is its
+   * turn again.
+   */
   void placed(Transaction tx, Task changed) {
     Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
     if (task == null
         || task.desiredState() != TaskState.READY
         || task.state().isBefore(TaskState.ASSIGNED)
         || task.state().isTerminal()
-        || isHeld(task)) {
+        || isHeld(task)
+        || LostNodes.isCutOff(task)) {
       return;
     }
     Start start = starts.get(task.id());

@@ -102,7 +102,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     if (status != null
         && (status.state() == UpdateStatus.State.UPDATING
             || status.state() == UpdateStatus.State.ROLLBACK_STARTED)
-        && !waitsForRoom(status)) {
+        && !waitsForRoom(status)
+        && !waitsForAService()) {
       report("is " + status);
     }
   }
@@ -113,6 +114,13 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         && status.message().contains("waits: ")
         && (tasks().stream().filter(this::isOld).noneMatch(this::hasPlaceForNext)
             || tasks().stream().filter(Task::isDesiredAlive).anyMatch(this::waitsForGood));
+  }
+
+  /** Whether a task waits for a service that does not come, and so holds up a roll-out. */
+  private boolean waitsForAService() {
+    return tasks().stream()
+        .filter(task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Waiting)
+        .anyMatch(this::waitsForGood);
   }
 
   private boolean isOld(Task task) {
@@ -138,7 +146,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     List<Task> alive =
         state.tasksIn(service.id(), slot).stream().filter(Task::isDesiredAlive).toList();
     boolean replaced = alive.stream().anyMatch(task -> isUpToDate(task) && isRunning(task));
-    if (alive.size() > 1 && (!isPaused() || replaced)) {
+    if (alive.size() > 1 && (!(isPaused() || waitsForAService()) || replaced)) {
       report("has " + alive.size() + " tasks in slot " + slot);
     }
     for (Task task : alive) {
@@ -149,7 +157,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         }
       } else if (isUpToDate(task)) {
         lookAtPayloads(task);
-      } else if (!isPaused() && hasPlaceForNext(task) && !waitsForRoom(service.updateStatus())) {
+      } else if (!isPaused()
+          && hasPlaceForNext(task)
+          && !waitsForRoom(service.updateStatus())
+          && !waitsForAService()) {
         report("has task " + task.id() + " with an old spec");
       }
     }

@@ -3,6 +3,8 @@ package io.swarm4j.sim;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.Dependency.DependencyCondition;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.DisconnectPolicy.Survivor;
 import io.swarm4j.model.FileTarget;
@@ -60,7 +62,7 @@ final class WorkloadStory {
     String text = Integer.toString(number);
     switch (chance.nextInt(16)) {
       case 0, 1, 2 -> {
-        ServiceSpec spec = withPayloads(job(job));
+        ServiceSpec spec = withDependency(withPayloads(job(job)), number);
         plan.at(at, "create " + job, c -> Users.create(c, spec));
       }
       case 3 -> plan.at(at, "run " + job, c -> Users.run(c, job));
@@ -72,7 +74,7 @@ final class WorkloadStory {
       case 6 -> plan.at(at, InjectedFault.crash(job, chance.nextInt(2)));
       case 7, 8 -> {
         ServiceSpec any = Scenarios.anySpec("service" + chance.nextInt(6), chance);
-        ServiceSpec spec = withDisconnect(withPayloads(any));
+        ServiceSpec spec = withDependency(withDisconnect(withPayloads(any)), number);
         plan.at(at, "create " + spec.name(), c -> Users.create(c, spec));
       }
       case 9, 10 -> {
@@ -144,6 +146,18 @@ final class WorkloadStory {
               List.of(new ConfigReference(CONFIG, FileTarget.of("/" + CONFIG), anyChangePolicy())));
     }
     return spec.withTask(spec.task().withContainer(container));
+  }
+
+  /** Half of them wait for a service with a lower number, so that there is no circle. */
+  private static ServiceSpec withDependency(ServiceSpec spec, int step) {
+    int own = spec.name().charAt(spec.name().length() - 1) - '0';
+    if (own == 0 || step % 2 == 1) {
+      return spec;
+    }
+    DependencyCondition condition =
+        step % 4 == 0 ? DependencyCondition.STARTED : DependencyCondition.HEALTHY;
+    Dependency other = new Dependency("service" + step % own, condition, step % 3 == 0);
+    return spec.withTask(spec.task().withDependsOn(List.of(other)));
   }
 
   /** What becomes of its tasks while their node is unreachable. */
