@@ -3,7 +3,6 @@ package io.swarm4j.node;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.ContainerSpecBuilder;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
@@ -134,11 +133,11 @@ final class Excerpts {
   }
 
   private static ContainerSpec container(ContainerSpec told) {
-    return ContainerSpecBuilder.builder(NO_PROGRAM)
-        .exposedPorts(told.exposedPorts())
-        .hostname(told.hostname())
-        .dns(told.dns())
-        .build();
+    ContainerSpec ports = NO_PROGRAM.withExposedPorts(told.exposedPorts());
+    String hostname = told.hostname();
+    ContainerSpec named = hostname == null ? ports : ports.withHostname(hostname);
+    ContainerSpec.DnsConfig dns = told.dns();
+    return dns == null ? named : named.withDns(dns);
   }
 
   private static Task task(Task task) {
