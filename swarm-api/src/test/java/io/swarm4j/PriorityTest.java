@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Services of higher priority in a swarm without room. */
 class PriorityTest {
@@ -78,6 +81,21 @@ class PriorityTest {
     assertThat(sim.hosts("web")).containsExactly("m1");
     assertThat(sim.running("small")).hasSize(4);
     assertThat(sim.running("large")).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "true, 2", "false, 1", "false, 2"})
+  void theSuccessorsOfThoseThatMakeRoomDoNotTakeItBack(boolean global, int victims) {
+    for (int i = 0; i < victims; i++) {
+      ServiceSpec low = spec("low" + i, 0.5, 1, 0).withConstraint("node.hostname==w1");
+      run(global ? low.withMode(new ServiceMode.Global()) : low);
+    }
+
+    services.create(spec("web", 1, 1, 10).withConstraint("node.hostname==w1"));
+    sim.pass(WHILE);
+
+    assertThat(sim.running("web")).hasSize(1);
+    assertThat(ended("low0")).hasSize(1);
   }
 
   @Test

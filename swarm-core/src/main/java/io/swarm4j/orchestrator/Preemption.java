@@ -34,6 +34,8 @@ public final class Preemption implements Reconciler {
   /** Most searches in one turn: in a large swarm each looks at many tasks. */
   private static final int MOST_SEARCHES = 8;
 
+  private static final String MADE_ROOM = "made room for ";
+
   private final RestartSupervisor restarts;
   private final Search search;
 
@@ -101,6 +103,12 @@ public final class Preemption implements Reconciler {
     }
   }
 
+  /** Whether a task was told to end for a more important one. */
+  public static boolean hasMadeRoom(Task task) {
+    return task.status().reason() instanceof Reason.Stopped why
+        && why.cause().startsWith(MADE_ROOM);
+  }
+
   private void consider(State state, Task task) {
     if (isWaiting(task) && priority(state, task) > 0) {
       waiting.putIfAbsent(task.id(), List.of());
@@ -165,7 +173,7 @@ public final class Preemption implements Reconciler {
     for (Task victim : found) {
       Service other = Objects.requireNonNull(tx.service(victim.serviceId()));
       String detail =
-          "made room for "
+          MADE_ROOM
               + service.name()
               + "."
               + task.slot()

@@ -46,7 +46,9 @@ final class TaskWrites {
   static Task release(Transaction tx, Task task) {
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, spec);
-    if (unmet != null) {
+    if (unmet != null && task.status().reason() instanceof Reason.NoSuitableNode) {
+      return task; // it is asked again once it has a node
+    } else if (unmet != null) {
       return tx.put(
           task.withStatus(
               task.status().because(Dependencies.reason(unmet), Dependencies.text(unmet))));

@@ -191,6 +191,12 @@ final class Backlog implements ClusterModel.Listener {
     return queue.element();
   }
 
+  /** Whether a group with a higher priority than that of {@code other} is to be served. */
+  boolean hasMoreImportantThan(TaskGroup other) {
+    return (isPrioritized || other.priority < 0)
+        && queue.stream().anyMatch(waiting -> waiting.group.priority > other.priority);
+  }
+
   /** The first group could not be served to its end; others come first now. */
   void postpone() {
     queue.add(queue.remove());

@@ -35,18 +35,20 @@ final class SchedulingTurns {
 
   private final Control control;
   private final Backlog backlog = new Backlog();
+  private final RoomInTheMaking rooms;
   private final ClusterModel model;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
+    this.rooms = new RoomInTheMaking(model);
     backlog.attach(model);
     model.load(state);
   }
 
   void follow(List<Change> changes, State state) {
     for (Change change : changes) {
-      model.apply(change, state);
+      rooms.apply(change, state);
     }
     backlog.lookAgain();
   }
@@ -76,6 +78,11 @@ final class SchedulingTurns {
     }
     TaskGroup group = model.groupOf(task, tx);
     if (group == null) {
+      return;
+    }
+    if (backlog.hasMoreImportantThan(group)) { // room may have been made for that
+      backlog.bound.addFirst(id);
+      place(backlog.next(), tx);
       return;
     }
     NodeId node = Objects.requireNonNull(task.nodeId());
