@@ -8,6 +8,7 @@ import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.GenericResource;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
@@ -25,6 +26,7 @@ import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -208,6 +210,29 @@ class SwarmOnDockerTest {
       assertThat(found.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))
           .isEqualTo(host.docker("inspect", "-f", "{{.NetworkSettings.IPAddress}}", id).strip());
       docker.run("rm", "-f", "guest").ok();
+    }
+  }
+
+  @Test
+  void placeholdersInTheOptionsAndLabelsOfAVolumeAreFilledIn() {
+    Mount volume =
+        Mount.volume("cache-{{.Task.Slot}}", "/cache")
+            .withLabels(Map.of("of", "{{.Service.Name}}"))
+            .withDriverOptions(
+                Map.of("type", "tmpfs", "device", "tmpfs", "o", "size={{.Task.Slot}}m"));
+    ServiceSpec web = ServiceSpec.of("web", "swarm4j/customer").withConstraint("node.hostname==m1");
+    try (Swarm swarm = start()) {
+      swarm
+          .services()
+          .create(
+              web.withTask(
+                  web.task().withContainer(web.task().container().withMounts(List.of(volume)))));
+      assertThat(swarm.services().await("web", PATIENCE).isConverged()).isTrue();
+
+      assertThat(
+              host("m1")
+                  .docker("volume", "inspect", "-f", "{{.Labels.of}} {{.Options.o}}", "cache-1"))
+          .isEqualTo("web size=1m");
     }
   }
 

@@ -29,7 +29,10 @@ final class Backlog implements ClusterModel.Listener {
   final ArrayDeque<TaskId> bound = new ArrayDeque<>();
 
   private final Set<WaitingTasks> assessed = new LinkedHashSet<>();
-  private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
+
+  /** The tasks that their node did not take, with their priorities. */
+  private final Map<NodeId, Map<TaskId, Integer>> refused = new LinkedHashMap<>();
+
   private final Map<TaskId, Held> held = new LinkedHashMap<>();
 
   /** Whether there was a group with a priority. */
@@ -112,9 +115,11 @@ final class Backlog implements ClusterModel.Listener {
     }
     for (int i = 0; i < easedCount; i++) {
       isEased[eased[i]] = false;
-      Set<TaskId> again = refused.remove(model().nodes.idIn(eased[i]));
+      Map<TaskId, Integer> again = refused.remove(model().nodes.idIn(eased[i]));
       if (again != null) {
-        bound.addAll(again);
+        again.entrySet().stream()
+            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+            .forEach(task -> bound.add(task.getKey()));
       }
     }
     if (easedCount > model().nodes.slotCount() / 2) {
@@ -232,7 +237,7 @@ final class Backlog implements ClusterModel.Listener {
     if (group.rules != null) {
       held.put(task.id(), new Held(group, model().situationOf(group)));
     }
-    refused.computeIfAbsent(node, any -> new LinkedHashSet<>()).add(task.id());
+    refused.computeIfAbsent(node, any -> new LinkedHashMap<>()).put(task.id(), group.priority);
   }
 
   private boolean forgetIfDone(WaitingTasks waiting) {
