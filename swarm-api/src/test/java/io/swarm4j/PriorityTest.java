@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.model.Affinity;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ServiceMode;
@@ -96,6 +97,16 @@ class PriorityTest {
 
     assertThat(sim.running("web")).hasSize(1);
     assertThat(ended("low0")).hasSize(1);
+  }
+
+  @Test
+  void nobodyEndsWhomTheWaitingTaskMustBeNear() {
+    run(spec("cache", 1, 1, 0));
+
+    services.create(spec("web", 0.5, 1, 10).withAffinity(Affinity.near("cache")));
+    sim.pass(WHILE);
+
+    assertThat(ended("cache")).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
@@ -15,10 +16,12 @@ import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -166,9 +169,15 @@ public final class Preemption implements Reconciler {
   private void makeRoom(Transaction tx, Task task) {
     int priority = priority(tx, task);
     Map<ServiceId, Integer> spare = new HashMap<>(); // counted once, though asked for each task
+    Set<ServiceId> neighbors = neighbors(tx, task);
     List<Task> found =
         search.find(
-            task, tx, chosen -> mayEnd(tx, chosen, priority, spare), other -> priority(tx, other));
+            task,
+            tx,
+            chosen ->
+                chosen.stream().map(Task::serviceId).noneMatch(neighbors::contains)
+                    && mayEnd(tx, chosen, priority, spare),
+            other -> priority(tx, other));
     Service service = Objects.requireNonNull(tx.service(task.serviceId()));
     for (Task victim : found) {
       Service other = Objects.requireNonNull(tx.service(victim.serviceId()));
@@ -184,6 +193,18 @@ public final class Preemption implements Reconciler {
       restarts.restart(tx, other, victim, new Reason.Stopped(detail), detail);
     }
     waiting.put(task.id(), found.stream().map(Task::id).toList());
+  }
+
+  /** The services that a task must be near: where one of theirs ends, it may have no place. */
+  private static Set<ServiceId> neighbors(State state, Task task) {
+    Set<ServiceId> neighbors = new HashSet<>();
+    for (Affinity rule : state.specOf(task).task().placement().affinities()) {
+      Service other = state.serviceNamed(rule.service());
+      if (rule.kind() == Affinity.Kind.NEAR && rule.weight() == 0 && other != null) {
+        neighbors.add(other.id());
+      }
+    }
+    return neighbors;
   }
 
   /**
