@@ -100,6 +100,35 @@ class PriorityTest {
   }
 
   @Test
+  void norDoesOneThatIsBoundToTheNodeAndHasRules() {
+    ServiceMode global = new ServiceMode.Global();
+    run(spec("low", 1, 1, 0).withConstraint("node.hostname==w1").withMode(global));
+    run(spec("other", 0, 1, 0).withAffinity(Affinity.apart("low")));
+
+    services.create(spec("web", 1, 1, 10).withConstraint("node.hostname==w1").withMode(global));
+    sim.pass(WHILE);
+
+    assertThat(sim.running("web")).hasSize(1);
+    assertThat(ended("low")).hasSize(1);
+  }
+
+  @Test
+  void aPriorityThatIsRaisedCountsForTasksThatWaitAlready() {
+    run(spec("low", 1, 1, 5).withConstraint("node.hostname==w1"));
+    services.create(
+        spec("web", 1, 1, 1)
+            .withConstraint("node.hostname==w1")
+            .withMode(new ServiceMode.Global()));
+    sim.pass(WHILE);
+
+    services.update("web", spec -> spec.withPriority(10));
+    sim.pass(WHILE);
+
+    assertThat(sim.running("web")).hasSize(1);
+    assertThat(ended("low")).hasSize(1);
+  }
+
+  @Test
   void nobodyEndsWhomTheWaitingTaskMustBeNear() {
     run(spec("cache", 1, 1, 0));
 

@@ -90,8 +90,13 @@ final class Moves {
   /** Takes note of a move that an earlier leader has begun. */
   void recall(State state, Task successor) {
     Takeover takeover = successor.takeover();
-    if (takeover != null && takeover.isMove() && isUnderWay(state, successor)) {
+    if (takeover == null || !takeover.isMove()) {
+      return;
+    }
+    if (isUnderWay(state, successor)) {
       follow(successor);
+    } else if (!Takeovers.predecessors(state, successor).isEmpty()) {
+      limitStay(successor);
     }
   }
 
@@ -99,6 +104,11 @@ final class Moves {
     underWay
         .computeIfAbsent(successor.serviceId(), any -> new LinkedHashSet<>())
         .add(successor.id());
+    limitStay(successor);
+  }
+
+  /** A task that its node no longer suits waits only so long for its successor. */
+  private void limitStay(Task successor) {
     Takeover takeover = successor.takeover();
     if (takeover != null && takeover.cause() == Cause.PLACEMENT) {
       Instant until = successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT);
@@ -137,7 +147,7 @@ final class Moves {
     }
     if (ServiceWrites.isPaused(service)) {
       Takeovers.successors(tx, task).stream()
-          .filter(next -> !isMove(next))
+          .filter(next -> !Takeovers.isMove(next))
           .forEach(
               next -> TaskWrites.remove(tx, next, "the update is paused, and the node leaves"));
     }
@@ -159,10 +169,6 @@ final class Moves {
   boolean isMoving(State state, Task task) {
     return leaving.getOrDefault(task.serviceId(), Map.of()).containsKey(task.id())
         || Takeovers.hasSuccessor(state, task);
-  }
-
-  private static boolean isMove(Task successor) {
-    return successor.takeover() != null && successor.takeover().isMove();
   }
 
   private static boolean mustGoNow(

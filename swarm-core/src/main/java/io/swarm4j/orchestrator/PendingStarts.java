@@ -111,7 +111,12 @@ final class PendingStarts {
   Set<TaskId> awaited(Transaction tx, Task old, @Nullable Start earlier) {
     Set<TaskId> awaited = new LinkedHashSet<>();
     if (earlier != null) {
-      awaited.addAll(earlier.predecessors);
+      for (TaskId id : earlier.predecessors) {
+        Task other = tx.task(id);
+        if (other != null && mustBeAwaited(tx, other)) {
+          awaited.add(id);
+        }
+      }
     }
     for (Task other : endingIn(tx, old.serviceId(), old.slot())) {
       if (awaited.add(other.id())) {
@@ -138,6 +143,14 @@ final class PendingStarts {
     return node != null
         && !old.state().isTerminal()
         && (isInReach(node) || tx.specOf(old).isFenced());
+  }
+
+  /**
+   * Whether a task is on the node of its successor. There they never run side by side, however long
+   * the node is away: the room that one takes is meant for the other.
+   */
+  static boolean holdsRoomOf(Task old, @Nullable Task next) {
+    return next != null && old.holdsNode() && Objects.equals(old.nodeId(), next.nodeId());
   }
 
   static @Nullable Node nodeOf(Transaction tx, Task task) {
@@ -208,10 +221,25 @@ final class PendingStarts {
     ServiceSpec spec = tx.specOf(task);
     Node node = nodeOf(tx, task);
     if (!spec.isFenced()) {
-      control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> ended(predecessor, later));
+      control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor));
     } else if (node != null && !isInReach(node)) {
       awaitFence(tx, predecessor, spec, node);
     }
+  }
+
+  private void giveUp(Transaction tx, TaskId predecessor) {
+    Task task = tx.task(predecessor);
+    Node node = task == null ? null : nodeOf(tx, task);
+    if (task != null && node != null && !isInReach(node) && isAwaitedThere(tx, task)) {
+      giveUpLater(tx, predecessor);
+    } else {
+      ended(predecessor, tx);
+    }
+  }
+
+  private boolean isAwaitedThere(Transaction tx, Task old) {
+    Start start = byPredecessor.get(old.id());
+    return start != null && holdsRoomOf(old, tx.task(start.task));
   }
 
   /** Gives the node of a fenced task that is out of reach the time to end it by itself. */
@@ -231,7 +259,7 @@ final class PendingStarts {
     }
   }
 
-  /** A node is down or gone: nobody waits any longer for the tasks that were there. */
+  /** A node is down or gone: no task elsewhere waits any longer for those that were there. */
   void lost(Node node, Transaction tx) {
     for (TaskId predecessor : List.copyOf(byPredecessor.keySet())) {
       Task task = tx.task(predecessor);
@@ -239,9 +267,11 @@ final class PendingStarts {
         ended(predecessor, tx);
       } else if (node.id().equals(task.nodeId())) {
         ServiceSpec spec = tx.specOf(task);
-        if (spec.isFenced() && tx.node(node.id()) != null) {
+        if (tx.node(node.id()) == null) {
+          ended(predecessor, tx);
+        } else if (spec.isFenced()) {
           awaitFence(tx, predecessor, spec, node);
-        } else {
+        } else if (!isAwaitedThere(tx, task)) {
           ended(predecessor, tx);
         }
       }

@@ -122,7 +122,8 @@ public final class Preemption implements Reconciler {
     return task.status().reason() instanceof Reason.NoSuitableNode && task.isDesiredAlive();
   }
 
-  private static int priority(State state, Task task) {
+  /** How important a task is: as its service says now, whichever spec the task has. */
+  public static int priority(State state, Task task) {
     Service service = state.service(task.serviceId());
     return service == null ? 0 : service.spec().task().placement().priority();
   }

@@ -82,7 +82,10 @@ public final class RestartSupervisor implements Reconciler {
     if (newest.desiredState() == TaskState.READY) {
       Set<TaskId> awaited = new LinkedHashSet<>();
       tasks.stream()
-          .filter(task -> task != newest && PendingStarts.mustBeAwaited(tx, task))
+          .filter(task -> task != newest)
+          .filter(
+              task ->
+                  PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
           .forEach(task -> awaited.add(task.id()));
       Node lastNode =
           tasks.size() == 1 ? null : PendingStarts.nodeOf(tx, tasks.get(tasks.size() - 2));

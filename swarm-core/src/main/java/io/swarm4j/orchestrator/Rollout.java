@@ -210,6 +210,11 @@ final class Rollout {
     }
   }
 
+  /** Whether a place may come about by tasks that arrive, rather than by some that leave. */
+  boolean seeksNeighbors() {
+    return !withoutPlace.isEmpty() && spec.task().placement().hasRules();
+  }
+
   /** There may be room now that there was not before. */
   void lookAgain() {
     waiting.addAll(withoutPlace);
@@ -360,9 +365,12 @@ final class Rollout {
       return;
     }
     byNewTask.remove(next.id());
-    TaskWrites.remove(tx, next, "there was no place beside its predecessor");
-    Task later =
-        isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
+    Task later = null;
+    if (!Takeovers.isMove(next)) { // that of a move waits on, and with it the move's deadline
+      TaskWrites.remove(tx, next, "there was no place beside its predecessor");
+      later =
+          isInPlace(next) ? null : beginInPlace(tx, present, new PlacementCheck(tx, present), old);
+    }
     if (later == null) {
       withoutPlace.add(replacement.slot);
       free(tx);

@@ -4,7 +4,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -30,33 +29,46 @@ final class StandIns {
   }
 
   /**
-   * The tasks of a slot that are to end since another one of the present spec is back in reach:
-   * that goes on which is the oldest of those that are ready or, if none is, the oldest of all. A
-   * task that is still out of reach ends only if it is younger.
+   * The tasks of a slot that are to end since another one is back in reach: that goes on which is
+   * the oldest of those that are ready or, if none is, the oldest of all. A task that is still out
+   * of reach ends only if it is younger. So does one with an old spec that is back before it has
+   * begun its work.
    */
   static List<Task> surplus(State state, Service service, List<Task> slot) {
     if (slot.size() < 2) {
       return List.of();
     }
-    List<Task> present = new ArrayList<>();
-    for (Task task : slot) {
-      if (task.isDesiredAlive()
-          && !task.state().isTerminal()
-          && Takeovers.predecessors(slot, task).isEmpty()
-          && !OutdatedTasks.isOutdated(state, service, task)) {
-        present.add(task);
-      }
-    }
+    List<Task> present = rivals(state, service, slot);
     List<Task> inReach = present.stream().filter(StandIns::isAtWork).sorted(BY_AGE).toList();
-    if (present.size() < 2 || inReach.isEmpty()) {
+    if (inReach.isEmpty()) {
       return List.of();
     }
     Task kept =
         inReach.stream().filter(task -> task.status().isReady()).findFirst().orElse(inReach.get(0));
-    return present.stream()
-        .filter(task -> isAtWork(task) || (kept.status().isReady() && isYounger(task, kept)))
+    return slot.stream()
         .filter(task -> !task.id().equals(kept.id()))
+        .filter(
+            task ->
+                present.contains(task)
+                    ? isAtWork(task) || (kept.status().isReady() && isYounger(task, kept))
+                    : isIdle(task) && isYounger(kept, task))
         .toList();
+  }
+
+  /** The living tasks that take over from none; of those that are up to date, if there are any. */
+  private static List<Task> rivals(State state, Service service, List<Task> slot) {
+    List<Task> living =
+        slot.stream()
+            .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
+            .filter(task -> Takeovers.predecessors(slot, task).isEmpty())
+            .toList();
+    List<Task> upToDate =
+        living.stream().filter(task -> !OutdatedTasks.isOutdated(state, service, task)).toList();
+    return upToDate.isEmpty() ? living : upToDate;
+  }
+
+  private static boolean isIdle(Task task) {
+    return isAtWork(task) && task.state().isBefore(TaskState.STARTING);
   }
 
   private static final Comparator<Task> BY_AGE = Comparator.comparingLong(Task::generation);

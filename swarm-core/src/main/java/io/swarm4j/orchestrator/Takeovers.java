@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Reason;
@@ -13,12 +14,14 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -26,13 +29,13 @@ import java.util.Set;
  * or, where it starts first, when it does its work. Updates, drains and all other moves share this.
  *
  * <p>A move that stops the earlier task first also waits until the service may miss one more task,
- * as its {@link MovePolicy} says.
+ * as its {@link MovePolicy} says. No task ends for one that would then wait for another service.
  */
 @Internal
 public final class Takeovers {
   private final PendingStarts starts;
 
-  /** Prepared tasks whose service may miss no more tasks now. */
+  /** Prepared tasks that wait for other services, or until their own may miss one more task. */
   private final Map<ServiceId, Set<TaskId>> prepared = new LinkedHashMap<>();
 
   Takeovers(PendingStarts starts) {
@@ -102,9 +105,11 @@ public final class Takeovers {
 
   /** Those of them that do the same on another node. */
   static List<Task> movesOf(State state, Task task) {
-    return successors(state, task).stream()
-        .filter(next -> next.takeover() != null && next.takeover().isMove())
-        .toList();
+    return successors(state, task).stream().filter(Takeovers::isMove).toList();
+  }
+
+  static boolean isMove(Task next) {
+    return next.takeover() != null && next.takeover().isMove();
   }
 
   /** Whether a task was to take over, and its slot has others that shall live. */
@@ -124,7 +129,8 @@ public final class Takeovers {
     if (earlier.isEmpty() || isHeldUp(tx, next, takeover)) {
       return;
     }
-    if (takeover.isMove() && !runsBeside(next, takeover)) {
+    if (!runsBeside(next, takeover)
+        && (takeover.isMove() || Dependencies.unmet(tx, tx.specOf(next)) != null)) {
       prepared.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
     } else {
       takeOver(tx, takeover, earlier);
@@ -196,6 +202,7 @@ public final class Takeovers {
 
   private void work(Transaction tx, Service service, Set<TaskId> waiting) {
     int spare = spare(tx, service);
+    Map<Long, Optional<Dependency>> unmet = new HashMap<>(); // by version of the spec
     for (Iterator<TaskId> i = waiting.iterator(); i.hasNext() && !tx.isFull(); ) {
       Task next = tx.task(i.next());
       Takeover takeover = next == null ? null : next.takeover();
@@ -203,13 +210,29 @@ public final class Takeovers {
           || takeover == null
           || !next.isDesiredAlive()
           || !isReady(next, takeover)
+          || isHeldUp(tx, next, takeover)
           || predecessors(tx, next).isEmpty()) {
         i.remove();
-      } else if (spare > 0) {
+        continue;
+      }
+      Optional<Dependency> awaited =
+          unmet.computeIfAbsent(
+              next.specVersion(),
+              any -> Optional.ofNullable(Dependencies.unmet(tx, tx.specOf(next))));
+      say(tx, next, awaited.map(Dependencies::text).orElse(""));
+      if (awaited.isEmpty() && (spare > 0 || !takeover.isMove())) {
         takeOver(tx, takeover, predecessors(tx, next));
         i.remove();
         spare--;
       }
+    }
+  }
+
+  /** Tells at a prepared task which service it waits for; empty for none. */
+  private static void say(Transaction tx, Task next, String awaited) {
+    if (next.status().reason() instanceof Reason.AwaitingPredecessor why
+        && !next.status().err().equals(awaited)) {
+      tx.put(next.withStatus(next.status().because(why, awaited)));
     }
   }
 

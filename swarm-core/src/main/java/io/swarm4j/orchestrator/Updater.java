@@ -75,8 +75,10 @@ public final class Updater implements Reconciler {
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     boolean room = false;
+    boolean arrivals = false;
     for (Change change : changes) {
       room |= !rollouts.isEmpty() && makesRoom(change);
+      arrivals |= !rollouts.isEmpty() && arrives(change);
       if (change.after() instanceof Task task) {
         Rollout rollout = rollouts.isEmpty() ? null : rollouts.get(task.serviceId());
         if (rollout != null) {
@@ -87,6 +89,7 @@ public final class Updater implements Reconciler {
           retireOld(tx, task);
         }
       } else if (change.latest() instanceof Service service) {
+        room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
       } else if (change.after() instanceof Node after) {
         room = true;
@@ -105,7 +108,7 @@ public final class Updater implements Reconciler {
       }
     }
     for (Rollout rollout : List.copyOf(rollouts.values())) {
-      if (room) {
+      if (room || (arrivals && rollout.seeksNeighbors())) {
         rollout.lookAgain();
       }
       if (rollout.mayStartAnother()) {
@@ -123,6 +126,23 @@ public final class Updater implements Reconciler {
         && before.holdsNode()
         && !before.state().isBefore(TaskState.ASSIGNED)
         && !(change.after() instanceof Task after && after.holdsNode() && after.isDesiredAlive());
+  }
+
+  /** Whether a task gets its node with this change. */
+  private static boolean arrives(Change change) {
+    return change.after() instanceof Task after
+        && after.state() == TaskState.ASSIGNED
+        && !(change.before() instanceof Task before && before.state() == TaskState.ASSIGNED);
+  }
+
+  /** A service that stays apart from others keeps their tasks off its nodes, too. */
+  private static boolean hasOtherRules(Service before, Service after) {
+    return !before
+        .spec()
+        .task()
+        .placement()
+        .affinities()
+        .equals(after.spec().task().placement().affinities());
   }
 
   private void serviceChanged(@Nullable Service before, Service service, boolean deleted) {

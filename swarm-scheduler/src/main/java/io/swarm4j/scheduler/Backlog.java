@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,13 +31,16 @@ final class Backlog implements ClusterModel.Listener {
 
   private final Set<WaitingTasks> assessed = new LinkedHashSet<>();
 
-  /** The tasks that their node did not take, with their priorities. */
-  private final Map<NodeId, Map<TaskId, Integer>> refused = new LinkedHashMap<>();
+  /** The tasks that their node did not take. */
+  private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
   private final Map<TaskId, Held> held = new LinkedHashMap<>();
 
   /** Whether there was a group with a priority. */
   private boolean isPrioritized;
+
+  /** Whether tasks that were refused have returned to {@link #bound} since it was sorted. */
+  private boolean hasBoundAgain;
 
   private int[] eased = new int[16];
   private int easedCount;
@@ -115,11 +119,10 @@ final class Backlog implements ClusterModel.Listener {
     }
     for (int i = 0; i < easedCount; i++) {
       isEased[eased[i]] = false;
-      Map<TaskId, Integer> again = refused.remove(model().nodes.idIn(eased[i]));
+      Set<TaskId> again = refused.remove(model().nodes.idIn(eased[i]));
       if (again != null) {
-        again.entrySet().stream()
-            .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-            .forEach(task -> bound.add(task.getKey()));
+        bound.addAll(again);
+        hasBoundAgain = true;
       }
     }
     if (easedCount > model().nodes.slotCount() / 2) {
@@ -158,6 +161,7 @@ final class Backlog implements ClusterModel.Listener {
       if (one.getValue().situation != model().situationOf(one.getValue().group)) {
         each.remove();
         bound.add(one.getKey());
+        hasBoundAgain = true;
         found = true;
       }
     }
@@ -196,10 +200,21 @@ final class Backlog implements ClusterModel.Listener {
     return queue.element();
   }
 
-  /** Whether a group with a higher priority than that of {@code other} is to be served. */
-  boolean hasMoreImportantThan(TaskGroup other) {
-    return (isPrioritized || other.priority < 0)
-        && queue.stream().anyMatch(waiting -> waiting.group.priority > other.priority);
+  /** Where tasks have waited for room on their nodes, lets the most important come first. */
+  void sortBound(ToIntFunction<TaskId> priority) {
+    if (hasBoundAgain) {
+      hasBoundAgain = false;
+      List<TaskId> inOrder = new ArrayList<>(bound);
+      inOrder.sort(Comparator.comparingInt(task -> -priority.applyAsInt(task)));
+      bound.clear();
+      bound.addAll(inOrder);
+    }
+  }
+
+  /** Whether a group with a higher priority is to be served. */
+  boolean hasMoreImportantThan(int priority) {
+    return (isPrioritized || priority < 0)
+        && queue.stream().anyMatch(waiting -> waiting.group.priority > priority);
   }
 
   /** The first group could not be served to its end; others come first now. */
@@ -237,7 +252,7 @@ final class Backlog implements ClusterModel.Listener {
     if (group.rules != null) {
       held.put(task.id(), new Held(group, model().situationOf(group)));
     }
-    refused.computeIfAbsent(node, any -> new LinkedHashMap<>()).put(task.id(), group.priority);
+    refused.computeIfAbsent(node, any -> new LinkedHashSet<>()).add(task.id());
   }
 
   private boolean forgetIfDone(WaitingTasks waiting) {

@@ -55,6 +55,7 @@ final class SchedulingTurns {
 
   /** Does what fits into the transaction; asks for a further turn if something is left. */
   void work(Transaction tx) {
+    backlog.sortBound(id -> priority(tx, id));
     while (!backlog.bound.isEmpty() && !tx.isFull()) {
       confirm(backlog.bound.remove(), tx);
     }
@@ -71,6 +72,11 @@ final class SchedulingTurns {
     }
   }
 
+  private static int priority(State state, TaskId id) {
+    Task task = state.task(id);
+    return task == null ? 0 : Preemption.priority(state, task);
+  }
+
   private void confirm(TaskId id, Transaction tx) {
     Task task = tx.task(id);
     if (task == null || Standing.of(task) != Standing.BOUND) {
@@ -80,7 +86,8 @@ final class SchedulingTurns {
     if (group == null) {
       return;
     }
-    if (backlog.hasMoreImportantThan(group)) { // room may have been made for that
+    if (backlog.hasMoreImportantThan(
+        Preemption.priority(tx, task))) { // room may have been made for that
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);
       return;

@@ -1,0 +1,163 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.model.Affinity;
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.Dependency.DependencyCondition;
+import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.Drain;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulationOptions;
+import io.swarm4j.sim.Users;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Updates and moves whose next task has to wait: for a place, a port, or another service. */
+class ScarcePlacesTest {
+  private static final Duration WHILE = Duration.ofMinutes(2);
+  private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1");
+
+  private final SimulatedCluster cluster =
+      SimulatedCluster.start(SimulationOptions.of(new SimulatedEngine()).workers(2).build());
+
+  @AfterEach
+  void close() {
+    cluster.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"update", "drain"})
+  void aTaskRunsOnWhileItsSuccessorLacksAService(String why) {
+    create(ServiceSpec.of("db", "db"));
+    Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
+    create(WEB.withTask(WEB.task().withDependsOn(List.of(db))));
+    Task first = running().get(0);
+    Users.remove(cluster, "db");
+    cluster.pass(WHILE);
+
+    if (why.equals("update")) {
+      update(spec -> spec.withImage("web:2"));
+    } else {
+      availability(cluster.machineOf(first.nodeId()), Availability.DRAIN);
+    }
+
+    assertThat(running()).extracting(Task::id).containsExactly(first.id());
+    assertThat(living())
+        .extracting(task -> task.status().err())
+        .containsExactlyInAnyOrder("", "waiting until service db is healthy");
+    create(ServiceSpec.of("db", "db"));
+    assertThat(running()).singleElement().matches(task -> !task.id().equals(first.id()));
+    assertThat(running().get(0).status().err()).isEmpty();
+  }
+
+  @Test
+  void anUpdateGoesOnWhenTheServiceArrivesThatItMustBeNear() {
+    create(WEB.withReplicas(2));
+    update(spec -> spec.withAffinity(Affinity.near("cache")).withImage("web:2"));
+    assertThat(web().updateStatus().message()).contains("no node has room");
+
+    create(ServiceSpec.of("cache", "cache"));
+
+    assertThat(web().updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTaskLeavesANodeThatNoLongerSuitsItInTimeEvenWithoutAPlace(boolean leaderChanges) {
+    zone("w1", "a");
+    create(WEB.withConstraint("node.labels.zone==a"));
+    zone("w1", "b");
+    assertThat(running()).hasSize(1);
+
+    if (leaderChanges) {
+      cluster.deposeLeader();
+    }
+    cluster.pass(Drain.USUAL_TIMEOUT);
+
+    assertThat(running()).isEmpty();
+  }
+
+  @Test
+  void anUpdateWithoutRoomDoesNotPutThatOff() {
+    zone("w1", "a");
+    zone("w2", "a");
+    create(WEB.withReplicas(2).withConstraint("node.labels.zone==a"));
+    update(spec -> spec.withAffinity(Affinity.near("cache")).withImage("web:2"));
+    zone("w1", "b");
+
+    for (int i = 0; i < 6; i++) {
+      zone("m1", "c" + i); // each change of a node lets the update look again
+    }
+
+    assertThat(running()).extracting(task -> cluster.machineOf(task.nodeId())).containsOnly("w2");
+  }
+
+  @Test
+  void aSuccessorOnALostNodeStillWaitsForThePortOfItsPredecessor() {
+    create(
+        WEB.withMode(new ServiceMode.Global())
+            .withConstraint("node.hostname==w1")
+            .withEndpoint(EndpointSpec.publish(PortSpec.host(9000, 80)))
+            .withDisconnect(new DisconnectPolicy.Keep()));
+    cluster.kill("w1");
+
+    update(spec -> spec.withImage("web:2"));
+
+    assertThat(living())
+        .extracting(Task::desiredState)
+        .containsExactlyInAnyOrder(TaskState.RUNNING, TaskState.READY);
+    cluster.powerOn("w1");
+    cluster.pass(WHILE);
+    assertThat(web().updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
+    assertThat(running()).hasSize(1);
+  }
+
+  private void create(ServiceSpec spec) {
+    Users.create(cluster, spec);
+    cluster.pass(WHILE);
+  }
+
+  private void update(UnaryOperator<ServiceSpec> change) {
+    Users.update(cluster, "web", change);
+    cluster.pass(WHILE);
+  }
+
+  private void zone(String machine, String zone) {
+    Users.node(cluster, machine, spec -> spec.withLabels(Map.of("zone", zone)));
+    cluster.pass(WHILE);
+  }
+
+  private void availability(String machine, Availability wanted) {
+    Users.node(cluster, machine, spec -> spec.withAvailability(wanted));
+    cluster.pass(WHILE);
+  }
+
+  private Service web() {
+    return cluster.view().serviceNamed("web");
+  }
+
+  private List<Task> living() {
+    return cluster.view().tasksOf(web().id()).stream().filter(Task::isDesiredAlive).toList();
+  }
+
+  private List<Task> running() {
+    return living().stream().filter(task -> task.state() == TaskState.RUNNING).toList();
+  }
+}
