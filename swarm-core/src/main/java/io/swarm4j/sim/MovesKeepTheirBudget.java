@@ -11,9 +11,12 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -23,6 +26,8 @@ import java.util.function.Consumer;
  * miss one more task than it does, whatever it misses the others for.
  */
 final class MovesKeepTheirBudget implements Invariant {
+  /** A deadline may have been set by a clock that was this much ahead. */
+  private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
 
   @Override
   public String name() {
@@ -37,6 +42,7 @@ final class MovesKeepTheirBudget implements Invariant {
           && before.isDesiredAlive()
           && before.status().isReady()
           && !after.isDesiredAlive()
+          && !Preemption.hasMadeRoom(after)
           && !after.state().isTerminal()) {
         for (Task successor : commit.after().tasksIn(after.serviceId(), after.slot())) {
           Takeover takeover = successor.takeover();
@@ -87,9 +93,10 @@ final class MovesKeepTheirBudget implements Invariant {
   /** Whether it had to go in any case. */
   private static boolean isOverdue(Commit commit, Node node, Task successor, Takeover takeover) {
     Drain drain = node.drain();
-    return (drain != null && !commit.at().isBefore(drain.until()))
+    Instant now = commit.at().plus(CLOCKS_DIFFER);
+    return (drain != null && !now.isBefore(drain.until()))
         || (takeover.cause() == Cause.PLACEMENT
-            && !commit.at().isBefore(successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT)));
+            && !now.isBefore(successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT)));
   }
 
   private static int wanted(Service service) {

@@ -40,6 +40,7 @@ public final class Scenarios {
     return List.of(
         anything(),
         workloads(),
+        contention(),
         operations(),
         moves(),
         updateUnderNodeLoss(),
@@ -336,7 +337,16 @@ public final class Scenarios {
         "workloads",
         "jobs, secrets and configs beside services, while users and faults do whatever they may",
         swarm -> WorkloadStory.images(realistic().apply(swarm)),
-        (plan, chance) -> new WorkloadStory(plan, chance).write());
+        (plan, chance) -> new WorkloadStory(plan, chance, UnaryOperator.identity()).write());
+  }
+
+  /** The same where there is not room for all. */
+  public static Scenario contention() {
+    return new Scenario(
+        "contention",
+        "workloads with priorities, volumes and affinities compete for processors and host ports",
+        swarm -> WorkloadStory.images(realistic().apply(swarm)),
+        (plan, chance) -> new ContentionStory(plan, chance).write());
   }
 
   /** All that is done to services and nodes, each in the middle of any other. */

@@ -5,23 +5,18 @@ import io.swarm4j.model.Dependency.DependencyCondition;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Node.Availability;
-import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.VersionedPayload;
-import io.swarm4j.orchestrator.NodeLoad;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
@@ -71,6 +66,10 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return state.tasksOf(service.id());
   }
 
+  private Vacancies vacancies() {
+    return new Vacancies(state, service);
+  }
+
   private void report(String what) {
     problem.accept("service " + service.name() + " " + what);
   }
@@ -112,30 +111,31 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private boolean waitsForRoom(@Nullable UpdateStatus status) {
     return status != null
         && status.message().contains("waits: ")
-        && (tasks().stream().filter(this::isOld).noneMatch(this::hasPlaceForNext)
+        && (tasks().stream().filter(this::isOld).noneMatch(vacancies()::existAfter)
             || tasks().stream().filter(Task::isDesiredAlive).anyMatch(this::waitsForGood));
   }
 
   /** Whether a task waits for a service that does not come, and so holds up a roll-out. */
   private boolean waitsForAService() {
     return tasks().stream()
-        .filter(task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Waiting)
-        .anyMatch(this::waitsForGood);
+        .filter(Task::isDesiredAlive)
+        .anyMatch(
+            task ->
+                task.status().reason() instanceof Reason.Waiting
+                    ? waitsForGood(task)
+                    : sparesItsPredecessor(task));
+  }
+
+  /** Whether a task is prepared, and lets the one before it run on for lack of another service. */
+  private boolean sparesItsPredecessor(Task task) {
+    return task.state() == TaskState.READY
+        && !Takeovers.predecessors(state, task).isEmpty()
+        && state.specOf(task).task().dependsOn().stream()
+            .anyMatch(other -> !isThere(state.serviceNamed(other.service()), other.condition()));
   }
 
   private boolean isOld(Task task) {
     return task.isDesiredAlive() && isRunning(task) && !isUpToDate(task);
-  }
-
-  private boolean hasPlaceForNext(Task old) {
-    return state.nodes().stream()
-        .filter(node -> !(old.slot() instanceof SlotKey.OnNode on) || on.node().equals(node.id()))
-        .anyMatch(
-            node ->
-                takes(node)
-                    && isOrdinary(service.spec().task())
-                    && NodeLoad.without(state, node.id(), Set.of(old.id()))
-                        .hasRoomFor(service.id(), service.spec(), node));
   }
 
   private boolean isPaused() {
@@ -158,7 +158,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       } else if (isUpToDate(task)) {
         lookAtPayloads(task);
       } else if (!isPaused()
-          && hasPlaceForNext(task)
+          && vacancies().existAfter(task)
           && !waitsForRoom(service.updateStatus())
           && !waitsForAService()) {
         report("has task " + task.id() + " with an old spec");
@@ -215,7 +215,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
     Set<SlotKey> wanted = new HashSet<>();
     for (Node node : state.nodes()) {
-      if (!node.mustBeEmpty() && takes(node)) {
+      if (!node.mustBeEmpty() && vacancies().takes(node)) {
         wanted.add(new SlotKey.OnNode(node.id()));
       }
     }
@@ -247,22 +247,18 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         || task.state() == TaskState.REJECTED;
   }
 
-  private boolean takes(Node node) {
-    return node.status().state() == NodeState.READY
-        && node.spec().availability() == Availability.ACTIVE
-        && service.spec().task().placement().allows(node);
-  }
-
   /** Whether a task waits for what does not come by itself, and rightly says so. */
   private boolean waitsForGood(Task task) {
     Reason reason = task.status().reason();
     if (reason instanceof Reason.NoSuitableNode) {
-      return state.nodes().stream().noneMatch(node -> mayGoTo(task, node));
+      return !vacancies().existFor(task);
     }
     if (reason instanceof Reason.Waiting waiting) {
       return !isThere(state.serviceNamed(waiting.service()), waiting.condition());
     }
-    return reason instanceof Reason.Allocation || reason instanceof Reason.Quota;
+    return reason instanceof Reason.Allocation
+        || reason instanceof Reason.Quota
+        || sparesItsPredecessor(task);
   }
 
   private boolean isThere(@Nullable Service other, DependencyCondition condition) {
@@ -270,23 +266,5 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         condition == DependencyCondition.COMPLETED ? TaskState.COMPLETE : TaskState.RUNNING;
     return other != null
         && state.tasksOf(other.id()).stream().anyMatch(task -> task.state() == wanted);
-  }
-
-  /** Whether nothing that is looked at here keeps a task from a node. */
-  private boolean mayGoTo(Task task, Node node) {
-    if (task.slot() instanceof SlotKey.OnNode on && !on.node().equals(node.id())) {
-      return false;
-    }
-    ServiceSpec spec = state.specOf(task);
-    return takes(node)
-        && isOrdinary(spec.task())
-        && NodeLoad.of(state, node.id()).hasRoomFor(service.id(), spec, node);
-  }
-
-  /** Whether it asks for nothing of a node but what is looked at here. */
-  private static boolean isOrdinary(TaskSpec spec) {
-    return spec.placement().platforms().isEmpty()
-        && spec.resources().reserved().generic().isEmpty()
-        && spec.container().mounts().isEmpty();
   }
 }

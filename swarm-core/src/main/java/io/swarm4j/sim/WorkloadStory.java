@@ -21,6 +21,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * What users do with jobs, secrets and configs, beside all else: jobs that run once, on request or
@@ -34,11 +35,18 @@ final class WorkloadStory {
 
   private final Plan plan;
   private final Chance chance;
+  private final UnaryOperator<ServiceSpec> shape;
   private Duration at = Duration.ZERO;
 
-  WorkloadStory(Plan plan, Chance chance) {
+  /**
+   * Has nothing written yet.
+   *
+   * @param shape has the last word on each service and job that is created
+   */
+  WorkloadStory(Plan plan, Chance chance, UnaryOperator<ServiceSpec> shape) {
     this.plan = plan;
     this.chance = chance;
+    this.shape = shape;
   }
 
   /** How the images behave that only jobs use. */
@@ -62,7 +70,7 @@ final class WorkloadStory {
     String text = Integer.toString(number);
     switch (chance.nextInt(16)) {
       case 0, 1, 2 -> {
-        ServiceSpec spec = withDependency(withPayloads(job(job)), number);
+        ServiceSpec spec = shape.apply(withDependency(withPayloads(job(job)), number));
         plan.at(at, "create " + job, c -> Users.create(c, spec));
       }
       case 3 -> plan.at(at, "run " + job, c -> Users.run(c, job));
@@ -74,7 +82,7 @@ final class WorkloadStory {
       case 6 -> plan.at(at, InjectedFault.crash(job, chance.nextInt(2)));
       case 7, 8 -> {
         ServiceSpec any = Scenarios.anySpec("service" + chance.nextInt(6), chance);
-        ServiceSpec spec = withDependency(withDisconnect(withPayloads(any)), number);
+        ServiceSpec spec = shape.apply(withDependency(withDisconnect(withPayloads(any)), number));
         plan.at(at, "create " + spec.name(), c -> Users.create(c, spec));
       }
       case 9, 10 -> {

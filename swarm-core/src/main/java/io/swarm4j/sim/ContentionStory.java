@@ -1,0 +1,126 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.model.Affinity;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Placement;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ResourceRequirements;
+import io.swarm4j.model.Resources;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * The {@link WorkloadStory} where there is not room for all: services and jobs reserve processors
+ * and host ports, keep data on their nodes, seek or shun each other, and have priorities. Updates
+ * change what they ask for.
+ */
+final class ContentionStory {
+  private static final int SERVICES = 6;
+  private static final int UPDATES = 12;
+  private static final Duration LENGTH = Duration.ofSeconds(200);
+
+  private final Plan plan;
+  private final Chance chance;
+
+  ContentionStory(Plan plan, Chance chance) {
+    this.plan = plan;
+    this.chance = chance;
+  }
+
+  void write() {
+    new WorkloadStory(plan, chance, spec -> demands().apply(spec)).write();
+    for (int i = 0; i < UPDATES; i++) {
+      String name = anyService();
+      Demand demand = any(all());
+      plan.at(
+          chance.between(Duration.ZERO, LENGTH),
+          "give " + name + " " + demand.what(),
+          c -> Users.update(c, name, demand.change()));
+    }
+  }
+
+  /** Something that a service asks of the nodes, and how its spec says so. */
+  private record Demand(String what, UnaryOperator<ServiceSpec> change) {}
+
+  private Function<ServiceSpec, ServiceSpec> demands() {
+    Function<ServiceSpec, ServiceSpec> some = processors().change();
+    for (Demand demand : all()) {
+      if (chance.withProbability(0.35)) {
+        some = some.andThen(demand.change());
+      }
+    }
+    return some;
+  }
+
+  private List<Demand> all() {
+    return List.of(processors(), priority(), volume(), neighbor(), limitPerNode(), hostPort());
+  }
+
+  private Demand processors() {
+    int cpus = chance.nextInt(3);
+    var resources = new ResourceRequirements(null, Resources.of(cpus, 0), 0);
+    return new Demand(cpus + " CPUs", spec -> spec.withTask(spec.task().withResources(resources)));
+  }
+
+  /** Not for a scheduled job: it would end other tasks every minute, and nothing would settle. */
+  private Demand priority() {
+    int priority = 10 * chance.nextInt(3);
+    return new Demand(
+        "priority " + priority,
+        spec -> spec.effectiveJob().schedule() == null ? spec.withPriority(priority) : spec);
+  }
+
+  private Demand volume() {
+    String data = any(List.of("prefers", "requires"));
+    return new Demand(
+        "a volume that it " + data,
+        spec -> {
+          var container = spec.task().container().withMounts(List.of(Mount.volume("data", "/d")));
+          return spec.withTask(spec.task().withContainer(container))
+              .withLabels(Map.of("swarm4j.moves.local-data", data));
+        });
+  }
+
+  private Demand neighbor() {
+    String other = anyService();
+    Affinity rule = chance.withProbability(0.5) ? Affinity.near(other) : Affinity.apart(other);
+    UnaryOperator<ServiceSpec> change = placed(old -> old.withAffinities(List.of(rule)));
+    return new Demand(
+        "a place " + rule.kind() + " " + other,
+        spec -> rule.equals(Affinity.near(spec.name())) ? spec : change.apply(spec));
+  }
+
+  private Demand limitPerNode() {
+    int most = chance.nextInt(3);
+    return new Demand("a limit of " + most, placed(old -> old.withMaxReplicasPerNode(most)));
+  }
+
+  /** Global services have no choice of nodes. */
+  private static UnaryOperator<ServiceSpec> placed(UnaryOperator<Placement> change) {
+    return spec ->
+        spec.mode().isGlobal()
+            ? spec
+            : spec.withTask(spec.task().withPlacement(change.apply(spec.task().placement())));
+  }
+
+  private Demand hostPort() {
+    int port = 9_000 + chance.nextInt(2);
+    EndpointSpec endpoint = EndpointSpec.publish(PortSpec.host(port, 80));
+    return new Demand(
+        "host port " + port, spec -> spec.mode().isJob() ? spec : spec.withEndpoint(endpoint));
+  }
+
+  private String anyService() {
+    return "service" + chance.nextInt(SERVICES);
+  }
+
+  private <T> T any(List<T> all) {
+    return all.get(chance.nextInt(all.size()));
+  }
+}
