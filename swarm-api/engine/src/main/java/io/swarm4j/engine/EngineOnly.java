@@ -52,8 +52,11 @@ final class EngineOnly {
     if (hasEngine && path.get(0).equals("networks")) {
       return new ApiException(
           501,
-          "containers join networks of the swarm only when they are created: docker run --network"
-              + " NETWORK");
+          path.get(path.size() - 1).equals("disconnect")
+              ? "containers leave networks of the swarm only when they are removed: docker rm, or"
+                  + " for tasks docker service update --network-rm NETWORK"
+              : "containers join networks of the swarm only when they are created: docker run"
+                  + " --network NETWORK");
     }
     String why =
         hasEngine

@@ -177,6 +177,7 @@ public class NodeCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     run(
         (node, signal) -> {
+          runtime.warning(images).ifPresent(out::println);
           out.println("Ctrl-C stops this node; it remains a member.");
           signal.await();
           drain(node);

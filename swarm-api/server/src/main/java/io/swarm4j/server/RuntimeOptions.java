@@ -12,6 +12,7 @@ import io.swarm4j.process.ProcessRuntime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -74,6 +75,15 @@ final class RuntimeOptions {
           (options, time, loop) ->
               DockerRuntime.builder(time, owner(data)).engine(engine).swarmSocket(socket).build());
     }
+  }
+
+  /** What the tasks will lack that their users are likely to count on; empty if nothing. */
+  Optional<String> warning(JvmImages images) {
+    return kind(images) == RuntimeKind.DOCKER && dataPlane == DataPlaneKind.USER_SPACE
+        ? Optional.of(
+            "warning: containers do not find services by name in the user-space data plane; for"
+                + " that, start a new swarm as root with --data-plane kernel")
+        : Optional.empty();
   }
 
   private static String owner(Path data) {

@@ -79,6 +79,7 @@ final class UpCommand implements Callable<Integer> {
       if (!node.isMember()) {
         node.init();
       }
+      runtime.warning(JvmImages.NONE).ifPresent(out::println);
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api =
