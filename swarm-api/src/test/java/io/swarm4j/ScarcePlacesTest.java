@@ -7,6 +7,7 @@ import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Dependency.DependencyCondition;
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.DisconnectPolicy.Survivor;
 import io.swarm4j.model.Drain;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Node.Availability;
@@ -14,10 +15,12 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.sim.SimulatedImage;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Users;
 import java.time.Duration;
@@ -35,7 +38,11 @@ class ScarcePlacesTest {
   private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1");
 
   private final SimulatedCluster cluster =
-      SimulatedCluster.start(SimulationOptions.of(new SimulatedEngine()).workers(2).build());
+      SimulatedCluster.start(
+          SimulationOptions.of(new SimulatedEngine())
+              .workers(2)
+              .image("stubborn", SimulatedImage.builder().ignoresStop(true).build())
+              .build());
 
   @AfterEach
   void close() {
@@ -65,6 +72,44 @@ class ScarcePlacesTest {
     create(ServiceSpec.of("db", "db"));
     assertThat(running()).singleElement().matches(task -> !task.id().equals(first.id()));
     assertThat(running().get(0).status().err()).isEmpty();
+  }
+
+  @Test
+  void aRebalancingLeavesTasksWhereTheyAreWhoseSuccessorsLackAService() {
+    create(ServiceSpec.of("db", "db"));
+    availability("w1", Availability.PAUSE);
+    availability("w2", Availability.PAUSE);
+    Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
+    create(WEB.withReplicas(3).withTask(WEB.task().withDependsOn(List.of(db))));
+    availability("w1", Availability.ACTIVE);
+    Users.remove(cluster, "db");
+    cluster.pass(WHILE);
+
+    Users.rebalance(cluster);
+    cluster.pass(Drain.USUAL_TIMEOUT.plus(WHILE));
+
+    assertThat(cluster.view().cluster().rebalancing().isUnderWay()).isFalse();
+    assertThat(cluster.view().cluster().rebalancing().message())
+        .endsWith("could not move in time: waiting until service db is healthy");
+    assertThat(living()).isEqualTo(running()).hasSize(3);
+  }
+
+  @Test
+  void aRuleEndsWithItsLastTaskEvenIfSomeOfThemFailed() {
+    create(ServiceSpec.of("db", "db").withConstraint("node.hostname==m1"));
+    ServiceSpec everywhere = WEB.withReplicas(3).withAffinity(Affinity.apart("web"));
+    create(everywhere.withAffinity(Affinity.apart("db")));
+    cluster.crashTask(running().get(0).id(), 1);
+    cluster.pass(WHILE);
+
+    update(spec -> everywhere.withImage("web:2"));
+    Users.update(cluster, "db", spec -> spec.withReplicas(2));
+    cluster.pass(WHILE);
+
+    assertThat(running()).hasSize(3);
+    assertThat(cluster.view().tasksOf(cluster.view().serviceNamed("db").id()))
+        .extracting(Task::state)
+        .containsExactly(TaskState.RUNNING, TaskState.RUNNING);
   }
 
   @Test
@@ -127,6 +172,57 @@ class ScarcePlacesTest {
     cluster.pass(WHILE);
     assertThat(web().updateStatus().state()).isEqualTo(UpdateStatus.State.COMPLETED);
     assertThat(running()).hasSize(1);
+  }
+
+  @Test
+  void andSoItDoesIfThatWasEndingAlready() {
+    create(
+        ServiceSpec.of("web", "stubborn:1")
+            .withMode(new ServiceMode.Global())
+            .withConstraint("node.hostname==w1")
+            .withEndpoint(EndpointSpec.publish(PortSpec.host(9000, 80)))
+            .withDisconnect(new DisconnectPolicy.Keep()));
+    Users.update(cluster, "web", spec -> spec.withImage("web:2"));
+    cluster.pass(Duration.ofSeconds(2));
+
+    cluster.kill("w1");
+    cluster.pass(WHILE.multipliedBy(2));
+
+    assertThat(living()).extracting(Task::desiredState).containsExactly(TaskState.READY);
+    cluster.powerOn("w1");
+    cluster.pass(WHILE);
+    assertThat(running()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void ofATaskAndItsStandInOneStaysAlsoWhileAnUpdateWaits(boolean updateFirst) {
+    Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);
+    create(
+        WEB.withReplicas(3)
+            .withTask(WEB.task().withDependsOn(List.of(db)))
+            .withDisconnect(new DisconnectPolicy.ReplaceAfter(Duration.ZERO, Survivor.ORIGINAL)));
+    String last = cluster.machineOf(inSlot(3).get(0).nodeId());
+    Runnable update = () -> update(spec -> spec.withImage("web:2"));
+    Runnable loss =
+        () -> {
+          cluster.kill(last);
+          cluster.pass(WHILE);
+        };
+    (updateFirst ? update : loss).run();
+    (updateFirst ? loss : update).run();
+    assertThat(inSlot(3)).hasSize(2);
+
+    cluster.powerOn(last);
+    cluster.pass(WHILE);
+
+    assertThat(inSlot(3)).hasSize(1);
+  }
+
+  private List<Task> inSlot(int number) {
+    return living().stream()
+        .filter(task -> task.slot().equals(new SlotKey.Numbered(number)))
+        .toList();
   }
 
   private void create(ServiceSpec spec) {

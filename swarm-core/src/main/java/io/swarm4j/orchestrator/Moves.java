@@ -107,22 +107,45 @@ final class Moves {
     limitStay(successor);
   }
 
-  /** A task that its node no longer suits waits only so long for its successor. */
+  /** A task waits only so long for its successor; a drain has a time limit of its own. */
   private void limitStay(Task successor) {
     Takeover takeover = successor.takeover();
-    if (takeover != null && takeover.cause() == Cause.PLACEMENT) {
+    if (takeover != null && takeover.cause() != Cause.DRAIN) {
       Instant until = successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT);
       control.after(
           Duration.between(control.now(), until), later -> timedOut(later, successor.id()));
     }
   }
 
-  /** The task before a successor is no longer allowed on its node, and has waited long enough. */
+  /**
+   * The task before a successor has waited long enough: it ends if it is no longer allowed on its
+   * node, and stays if it was to move for the sake of balance.
+   */
   private static void timedOut(Transaction tx, TaskId id) {
     Task successor = tx.task(id);
     Takeover takeover = successor == null ? null : successor.takeover();
-    if (successor != null && takeover != null && successor.isDesiredAlive()) {
-      Takeovers.predecessors(tx, successor).forEach(task -> Takeovers.end(tx, task, takeover));
+    if (successor == null || takeover == null || !successor.isDesiredAlive()) {
+      return;
+    }
+    List<Task> earlier = Takeovers.predecessors(tx, successor);
+    if (takeover.cause() == Cause.PLACEMENT) {
+      earlier.forEach(task -> Takeovers.end(tx, task, takeover));
+    } else if (!earlier.isEmpty()) {
+      giveUpRebalancing(tx, successor);
+    }
+  }
+
+  /** The other tasks of its service would each wait as long, one after the other. */
+  private static void giveUpRebalancing(Transaction tx, Task successor) {
+    String err = successor.status().err();
+    String why =
+        tx.nameOf(successor)
+            + " could not move in time: "
+            + (err.isEmpty() ? "it was not ready, or its service may miss no more tasks" : err);
+    TaskWrites.remove(tx, successor, "it could not take over in time");
+    Rebalancing present = tx.cluster().rebalancing();
+    if (present != null && present.isUnderWay()) {
+      tx.put(tx.cluster().withRebalancing(present.ended(tx.now(), why)));
     }
   }
 

@@ -10,6 +10,7 @@ import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.store.State;
@@ -125,6 +126,7 @@ public final class OutdatedTasks {
     return limit > 0
         && state.tasksOn(node.id()).stream()
                 .filter(other -> other.serviceId().equals(service.id()) && other.isDesiredAlive())
+                .filter(other -> !other.state().isBefore(TaskState.ASSIGNED))
                 .filter(
                     other ->
                         other.specVersion() == service.specVersion()

@@ -8,6 +8,7 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TopologyLimit;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
@@ -18,11 +19,13 @@ import java.util.function.UnaryOperator;
 /**
  * The {@link WorkloadStory} where there is not room for all: services and jobs reserve processors
  * and host ports, keep data on their nodes, seek or shun each other, and have priorities. Updates
- * change what they ask for.
+ * change what they ask for, and the swarm is rebalanced.
  */
 final class ContentionStory {
+  private static final String ZONE = "node.labels.zone";
   private static final int SERVICES = 6;
   private static final int UPDATES = 12;
+  private static final int UPHEAVALS = 5;
   private static final Duration LENGTH = Duration.ofSeconds(200);
 
   private final Plan plan;
@@ -43,6 +46,14 @@ final class ContentionStory {
           "give " + name + " " + demand.what(),
           c -> Users.update(c, name, demand.change()));
     }
+    for (int i = 0; i < UPHEAVALS; i++) {
+      Duration at = chance.between(Duration.ZERO, LENGTH);
+      switch (chance.nextInt(4)) {
+        case 0, 1 -> plan.at(at, "rebalance", Users::rebalance);
+        case 2 -> plan.during(at, at.plusSeconds(1 + chance.nextInt(30)), InjectedFault.closing());
+        default -> plan.at(at, InjectedFault.leadershipLoss());
+      }
+    }
   }
 
   /** Something that a service asks of the nodes, and how its spec says so. */
@@ -59,7 +70,7 @@ final class ContentionStory {
   }
 
   private List<Demand> all() {
-    return List.of(processors(), priority(), volume(), neighbor(), limitPerNode(), hostPort());
+    return List.of(processors(), priority(), volume(), neighbor(), limit(), hostPort());
   }
 
   private Demand processors() {
@@ -96,7 +107,12 @@ final class ContentionStory {
         spec -> rule.equals(Affinity.near(spec.name())) ? spec : change.apply(spec));
   }
 
-  private Demand limitPerNode() {
+  private Demand limit() {
+    if (chance.withProbability(0.3)) {
+      TopologyLimit zones =
+          any(List.of(TopologyLimit.skew(ZONE, 1), TopologyLimit.replicas(ZONE, 2)));
+      return new Demand("a limit of " + zones, placed(old -> old.withTopology(List.of(zones))));
+    }
     int most = chance.nextInt(3);
     return new Demand("a limit of " + most, placed(old -> old.withMaxReplicasPerNode(most)));
   }

@@ -44,7 +44,7 @@ final class Settled {
               }
             });
     Rebalancing rebalancing = view.cluster().rebalancing();
-    if (rebalancing != null && rebalancing.isUnderWay()) {
+    if (rebalancing != null && rebalancing.isUnderWay() && !waitsForARollout(rebalancing)) {
       problems.add("the rebalancing goes on: " + rebalancing);
     }
     Instant now = cluster.time().now();
@@ -76,5 +76,10 @@ final class Settled {
         problems.add(machine + " still has " + left + ", of which the state knows nothing");
       }
     }
+  }
+
+  /** Whether that goes on as it should is a question to its service. */
+  private static boolean waitsForARollout(Rebalancing rebalancing) {
+    return rebalancing.message().startsWith("waits for the roll-out");
   }
 }

@@ -387,7 +387,7 @@ final class ClusterModel {
   }
 
   private void dropIfUnused(TaskGroup group) {
-    boolean failing = group.failures != null && !group.failures.isEmpty();
+    boolean failing = group.failures != null && !group.failures.isEmpty() && isNewest(group);
     if (group.users > 0 || failing || !group.service.groups.remove(group)) {
       return;
     }
@@ -396,6 +396,11 @@ final class ClusterModel {
     if (group.service.groups.isEmpty()) {
       services.remove(group.service.id);
     }
+  }
+
+  /** The failures of an older spec matter to nobody, and its rules must end with its last task. */
+  private static boolean isNewest(TaskGroup group) {
+    return group.service.groups.stream().noneMatch(other -> other.version > group.version);
   }
 
   private void freeIfUnused(int slot) {
