@@ -6,6 +6,8 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.orchestrator.NodeLoad;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -14,6 +16,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A node that gets a task has room for it: resources, named units, host ports, and no more tasks of
@@ -60,9 +63,10 @@ final class CapacityIsKept implements Invariant {
     }
     Set<GenericResource.Named> units = new HashSet<>();
     Set<String> ports = new HashSet<>();
-    NodeLoad load = NodeLoad.of(state, id);
+    Set<TaskId> heirs = heirs(state, id);
+    NodeLoad load = NodeLoad.without(state, id, heirs);
     for (Task task : state.tasksOn(id)) {
-      if (!NodeLoad.takesRoom(task)) {
+      if (!NodeLoad.takesRoom(task) || heirs.contains(task.id())) {
         continue;
       }
       for (GenericResource resource : task.assigned()) {
@@ -95,6 +99,20 @@ final class CapacityIsKept implements Invariant {
       breach.accept(
           "node " + node.hostname() + " has " + total + ", but " + load + " are reserved");
     }
+  }
+
+  /** Tasks that start only when one of their slot has ended on the same node, in its room. */
+  private static Set<TaskId> heirs(State state, NodeId node) {
+    return state.tasksOn(node).stream()
+        .filter(task -> task.desiredState() == TaskState.READY)
+        .filter(task -> task.takeover() != null && !task.takeover().startsFirst())
+        .filter(
+            task ->
+                state.tasksIn(task.serviceId(), task.slot()).stream()
+                    .filter(other -> other.generation() < task.generation())
+                    .anyMatch(other -> other.holdsNode() && node.equals(other.nodeId())))
+        .map(Task::id)
+        .collect(Collectors.toSet());
   }
 
   /** Whether its limit is in force, rather than that of one that came later. */

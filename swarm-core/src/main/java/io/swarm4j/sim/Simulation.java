@@ -145,11 +145,18 @@ public final class Simulation {
       cluster.pass(QUIET);
       cluster.check();
     }
-    List<String> wrong =
-        cluster.options().parts().inconsistencies(cluster.leaderComponents(), cluster.view());
+    List<String> wrong = inconsistencies(cluster);
+    if (!wrong.isEmpty()) { // components are ahead of the state while a commit is on its way
+      cluster.pass(Duration.ofMillis(100));
+      wrong = inconsistencies(cluster);
+    }
     if (!wrong.isEmpty()) {
       cluster.supervision().missed("components remember what the state says", wrong.toString());
     }
+  }
+
+  private static List<String> inconsistencies(SimulatedCluster cluster) {
+    return cluster.options().parts().inconsistencies(cluster.leaderComponents(), cluster.view());
   }
 
   private static void converge(
