@@ -9,6 +9,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.State;
 import java.util.Objects;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Small questions about networks that the allocator, discovery and admission ask alike. */
 public final class NetworkLookup {
+  /** The subnet that a new swarm asks for its ingress network, unless that is on loopback. */
+  public static final Subnet USUAL_INGRESS = Subnet.parse("10.255.0.0/16");
+
   /** Drivers whose networks are a matter of each node alone. */
   private static final Set<String> NODE_LOCAL =
       Set.of("host", "bridge", "none", "null", "macvlan", "ipvlan");

@@ -101,7 +101,9 @@ final class NetworkBook {
       if (pools.stream().noneMatch(pool -> pool.subnet().first().equals(wanted.subnet().first()))) {
         SubnetAllocator.Clash clash = subnets.clash(wanted.subnet(), null);
         if (clash != null) {
-          return Shortage.ofNetworks("subnet", refusal(tx, network, clash));
+          return clash.network() == null && isUsualIngress(network)
+              ? moveAside(tx, network)
+              : Shortage.ofNetworks("subnet", refusal(tx, network, clash));
         }
         pools.add(withGateway(wanted));
       }
@@ -113,6 +115,25 @@ final class NetworkBook {
       waiters.freed(id);
     }
     return shortage;
+  }
+
+  private static boolean isUsualIngress(Network network) {
+    return network.spec().ingress()
+        && network.spec().pools().stream()
+            .map(IpPool::subnet)
+            .toList()
+            .equals(List.of(NetworkLookup.USUAL_INGRESS));
+  }
+
+  /** Nobody has chosen the subnet that a route of the host overlaps, so any other will do. */
+  private @Nullable Shortage moveAside(Transaction tx, Network ingress) {
+    List<IpPool> free = new ArrayList<>();
+    Shortage shortage = addDefaults(tx, ingress, free);
+    if (shortage != null) {
+      return shortage;
+    }
+    tx.put(new Network(ingress.id(), ingress.meta(), ingress.spec().withPools(free), List.of(), 0));
+    return open(tx, ingress.id());
   }
 
   private static String refusal(State state, Network network, SubnetAllocator.Clash clash) {

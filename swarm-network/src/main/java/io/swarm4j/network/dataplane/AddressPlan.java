@@ -196,7 +196,7 @@ public final class AddressPlan implements AutoCloseable {
 
   private Subnet ingressSubnet() {
     return block == null
-        ? Subnet.parse("10.255.0.0/16")
+        ? NetworkLookup.USUAL_INGRESS
         : new Subnet(block.first().plus(128 << 8), 18);
   }
 

@@ -31,6 +31,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AllocatorTest {
   private TestSwarm swarm = new TestSwarm();
@@ -143,6 +145,24 @@ class AllocatorTest {
     swarm.service(spec("a", "first", "second"));
     assertThat(swarm.now(first).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.1.0/24"));
     assertThat(swarm.now(second).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.3.0/24"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.255.0.0/16, PENDING, 10.0.0.0/24", "10.255.255.0/24, NEW, 10.255.255.0/24"})
+  void theIngressNetworkMakesWayForARouteUnlessSomebodyChoseItsSubnet(
+      String asked, TaskState state, String subnet) {
+    swarm =
+        new TestSwarm(
+            AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.255.255.254/32"))));
+    List<IpPool> pools = List.of(IpPool.of(asked));
+    Network ingress =
+        swarm.network(
+            NetworkSpecBuilder.builder().name("ingress").ingress(true).pools(pools).build());
+
+    ServiceSpec web = publishing(ServiceSpec.of("web", "app"), PortSpec.ingress(8080, 80));
+
+    assertThat(swarm.task(swarm.service(web), 1).state()).isEqualTo(state);
+    assertThat(swarm.now(ingress).spec().pools().get(0).subnet()).hasToString(subnet);
   }
 
   @Test
