@@ -141,7 +141,8 @@ final class NetworkBook {
     return "network '"
         + network.name()
         + "' cannot be used: "
-        + clash.text(other == null ? "" : other.name());
+        + clash.text(other == null ? "" : other.name())
+        + "; create it anew with another subnet";
   }
 
   /** Adds a subnet of the cluster's pools for each family that is wanted and has none. */
@@ -175,10 +176,23 @@ final class NetworkBook {
               + sources
               + " for network '"
               + network.name()
-              + "'; remove networks, or give it a subnet of its own");
+              + "'; "
+              + remedy(sources));
     }
     pools.add(withGateway(new IpPool(subnet, null, null, Map.of())));
     return null;
+  }
+
+  private String remedy(List<Subnet> sources) {
+    for (Subnet source : sources) {
+      SubnetAllocator.Clash clash = subnets.clash(source, null);
+      if (clash != null && clash.network() == null && clash.present().covers(source)) {
+        return "the host has a route to "
+            + clash.present()
+            + ": give the network a subnet of its own, or the swarm another --default-addr-pool";
+      }
+    }
+    return "remove networks, or give it a subnet of its own";
   }
 
   private static IpPool withGateway(IpPool pool) {

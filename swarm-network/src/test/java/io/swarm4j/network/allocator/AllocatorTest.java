@@ -166,6 +166,18 @@ class AllocatorTest {
   }
 
   @Test
+  void aRouteThatTakesTheWholePoolIsNamed() {
+    swarm =
+        new TestSwarm(
+            AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.0.0.0/8"))));
+    swarm.overlay("back");
+
+    Task waiting = swarm.task(swarm.service(spec("web", "back")), 1);
+
+    assertThat(reason(waiting)).contains("a route to 10.0.0.0/8", "--default-addr-pool");
+  }
+
+  @Test
   void aNetworkWhoseSubnetIsTakenKeepsItsTasksWaitingUntilItIsFree() {
     Network first = swarm.overlay("first", "10.0.9.0/24");
     Service holder = swarm.service(spec("holder", "first"));
