@@ -54,6 +54,25 @@ class DependenciesWithoutANodeTest {
     }
   }
 
+  @Test
+  void anUpdateThatWaitsForSuchAServiceSaysSoAndDoesNotSoundLikeAnOutage() {
+    try (SimSwarm sim = SimSwarm.workers(2)) {
+      sim.services().create(ServiceSpec.of("db", "postgres").withConstraint("node.hostname==w2"));
+      sim.services().create(web());
+      sim.converged("web");
+      sim.nodes().halt("w2");
+      sim.pass(A_WHILE);
+
+      sim.services().update("web", spec -> spec.withImage("nginx:2"));
+      sim.pass(A_WHILE);
+
+      assertThat(sim.running("web")).hasSize(1);
+      assertThat(sim.services().explain("web").toString())
+          .startsWith("web: 0 of 1 running the current spec")
+          .contains("waiting until service db is healthy");
+    }
+  }
+
   private static ServiceSpec web() {
     ServiceSpec web = ServiceSpec.of("web", "nginx").withConstraint("node.hostname==w1");
     Dependency db = new Dependency("db", DependencyCondition.HEALTHY, false);

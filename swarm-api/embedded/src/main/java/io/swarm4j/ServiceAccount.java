@@ -4,6 +4,7 @@ import io.swarm4j.Convergence.Problem;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.UpdateStatus;
 import java.time.Instant;
 import java.util.List;
 
@@ -51,10 +52,16 @@ public record ServiceAccount(
     return new Account(
         service.name(),
         "",
-        Sentences.count(running, completed, wanted),
+        Sentences.count(running, completed, wanted) + (isMidRollout() ? " the current spec" : ""),
         doing,
         since,
         Sentences.problems(problems));
+  }
+
+  /** Whether tasks of an earlier spec may be at work, which are not counted. */
+  private boolean isMidRollout() {
+    UpdateStatus status = service.updateStatus();
+    return status != null && status.completedAt() == null && completed == 0 && running < wanted;
   }
 
   /** A sentence for users. */

@@ -86,8 +86,8 @@ final class SchedulingTurns {
     if (group == null) {
       return;
     }
-    if (backlog.hasMoreImportantThan(
-        Preemption.priority(tx, task))) { // room may have been made for that
+    int priority = Preemption.priority(tx, task);
+    if (backlog.hasMoreImportantThan(priority)) { // room may have been made for that
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);
       return;

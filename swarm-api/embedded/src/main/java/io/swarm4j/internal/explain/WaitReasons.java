@@ -36,7 +36,8 @@ public final class WaitReasons {
     } else if (reason instanceof Reason.CrashLoop loop) {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
     } else if (reason instanceof Reason.AwaitingPredecessor) {
-      return "the task before it has not ended yet";
+      String awaited = task.status().err(); // the service for lack of which that runs on
+      return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {
       String text =
           placements.computeIfAbsent(

@@ -55,7 +55,7 @@ public final class Causes {
     } else if (reason instanceof Reason.CrashLoop loop) {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
     } else if (reason instanceof Reason.AwaitingPredecessor) {
-      return "the task before it has not ended yet";
+      return error.isEmpty() ? "the task before it has not ended yet" : "it is " + error;
     } else if (reason instanceof Reason.Waiting waiting) {
       return "it depends on service " + waiting.service();
     }
