@@ -85,7 +85,9 @@ class LeaderlessManagerTest {
     second.close();
     awaitNoLeader(requests);
 
-    String id = requests.get("/containers/json").json().at("/0/Id").asText();
+    JsonNode listed = requests.get("/containers/json").json();
+    String id = listed.at("/0/Id").asText();
+    assertThat(id).as("in %s", listed).isNotEmpty();
     byte[] log = requests.get("/containers/" + id + "/logs?stdout=1").raw().body();
     assertThat(new String(log, UTF_8)).contains("hello");
     for (String path : List.of("/version", "/images/json", "/volumes", "/networks", "/system/df")) {

@@ -212,7 +212,9 @@ final class ManagerPart implements AutoCloseable {
 
   /** Whether a reader of the present state would have to wait for other managers. */
   boolean isLeaderless() {
-    return manager.store().failure().isPresent() || (group.leader() == null && !isOnlyManager());
+    NodeId named = group.leader(); // a leader that steps down still names itself for a moment
+    boolean led = manager.isLeading() || (named != null && !named.equals(self));
+    return manager.store().failure().isPresent() || (!led && !isOnlyManager());
   }
 
   /** Whether nobody else could lead. */
