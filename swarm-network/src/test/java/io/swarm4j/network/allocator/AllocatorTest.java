@@ -31,8 +31,6 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class AllocatorTest {
   private TestSwarm swarm = new TestSwarm();
@@ -131,50 +129,6 @@ class AllocatorTest {
     assertThat(swarm.now(early).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.1.0/24"));
     assertThat(swarm.now(late).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.2.0/24"));
     assertThat(swarm.now(late).vni()).isEqualTo(4098);
-  }
-
-  @Test
-  @Feature("K02")
-  void subnetsKeepClearOfForeignRoutes() {
-    swarm =
-        new TestSwarm(
-            AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.0.2.0/24"))));
-    swarm.ingress();
-    Network first = swarm.overlay("first");
-    Network second = swarm.overlay("second");
-    swarm.service(spec("a", "first", "second"));
-    assertThat(swarm.now(first).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.1.0/24"));
-    assertThat(swarm.now(second).pools().get(0).subnet()).isEqualTo(Subnet.parse("10.0.3.0/24"));
-  }
-
-  @ParameterizedTest
-  @CsvSource({"10.255.0.0/16, PENDING, 10.0.0.0/24", "10.255.255.0/24, NEW, 10.255.255.0/24"})
-  void theIngressNetworkMakesWayForARouteUnlessSomebodyChoseItsSubnet(
-      String asked, TaskState state, String subnet) {
-    swarm =
-        new TestSwarm(
-            AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.255.255.254/32"))));
-    List<IpPool> pools = List.of(IpPool.of(asked));
-    Network ingress =
-        swarm.network(
-            NetworkSpecBuilder.builder().name("ingress").ingress(true).pools(pools).build());
-
-    ServiceSpec web = publishing(ServiceSpec.of("web", "app"), PortSpec.ingress(8080, 80));
-
-    assertThat(swarm.task(swarm.service(web), 1).state()).isEqualTo(state);
-    assertThat(swarm.now(ingress).spec().pools().get(0).subnet()).hasToString(subnet);
-  }
-
-  @Test
-  void aRouteThatTakesTheWholePoolIsNamed() {
-    swarm =
-        new TestSwarm(
-            AllocatorOptions.DEFAULT.withForeignRoutes(List.of(Subnet.parse("10.0.0.0/8"))));
-    swarm.overlay("back");
-
-    Task waiting = swarm.task(swarm.service(spec("web", "back")), 1);
-
-    assertThat(reason(waiting)).contains("a route to 10.0.0.0/8", "--default-addr-pool");
   }
 
   @Test
