@@ -31,8 +31,8 @@ final class StandIns {
   /**
    * The tasks of a slot that are to end since another one is back in reach: that goes on which is
    * the oldest of those that are ready or, if none is, the oldest of all. A task that is still out
-   * of reach ends only if it is younger. So does one with an old spec that is back before it has
-   * begun its work.
+   * of reach ends only if it is younger. An older task with an outdated spec ends if it is back
+   * before it has begun its work.
    */
   static List<Task> surplus(State state, Service service, List<Task> slot) {
     if (slot.size() < 2) {
