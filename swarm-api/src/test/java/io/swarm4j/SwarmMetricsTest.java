@@ -7,20 +7,27 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.micrometer.SwarmMetrics;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.sim.SimulatedImage;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class SwarmMetricsTest {
   private final SimSwarm sim = SimSwarm.workers(2);
@@ -160,6 +167,54 @@ class SwarmMetricsTest {
 
     assertThat(value("swarm.nodes", "state", "down", "role", "worker")).isEqualTo(1);
     assertThat(registry.get("swarm.task.replacement").timer().count()).isEqualTo(1);
+  }
+
+  @Test
+  void theMetersOfASimulatedSwarmOutliveItsLeader() {
+    SimpleMeterRegistry own = new SimpleMeterRegistry();
+    try (SimulatedSwarm three = SimulatedSwarm.builder().managers(3).start();
+        SwarmMetrics following = new SwarmMetrics(three.swarm())) {
+      following.bindTo(own);
+
+      three.swarm().nodes().halt(three.cluster().leaderName());
+      three.pass(LONG);
+      three.swarm().services().create(ServiceSpec.of("web", "app").withReplicas(2));
+      three.pass(LONG);
+
+      assertThat(own.get("swarm.tasks").tags("service", "web", "state", "running").gauge().value())
+          .isEqualTo(2);
+      assertThat(own.get("swarm.task.start").timer().count()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void aWatcherInBatchesThatIsSlowHoldsUpNoOther() throws Exception {
+    CountDownLatch called = new CountDownLatch(1);
+    CompletableFuture<Void> letGo = new CompletableFuture<>();
+    ChangeFeed.Listener slow =
+        new ChangeFeed.Listener() {
+          @Override
+          public void changed(Commit commit, List<Change> changes) {
+            called.countDown();
+            letGo.join();
+          }
+
+          @Override
+          public void lost(long revision) {}
+        };
+    try (Swarm swarm = Swarm.builder().network(false).start()) {
+      swarm.watchInBatches(swarm.view().revision(), Duration.ZERO, slow);
+      swarm.services().create(ServiceSpec.of("first", "app").withReplicas(0));
+      called.await();
+      CompletableFuture<SwarmEvent> heard = new CompletableFuture<>();
+      swarm.watch(heard::complete);
+
+      swarm.services().create(ServiceSpec.of("second", "app").withReplicas(0));
+
+      assertThat(heard).succeedsWithin(Duration.ofSeconds(30));
+      letGo.complete(null);
+    }
   }
 
   @Test

@@ -234,7 +234,7 @@ public final class Swarm implements AutoCloseable {
 
   /**
    * Watches all committed changes in batches, for a listener that is in no hurry: it is not woken
-   * by each commit, and other watchers seldom wait for it.
+   * by each commit, and other watchers do not wait for it.
    *
    * @param delay how long the first commit of a batch waits for further ones
    * @see #watch(long, Predicate, ChangeFeed.Listener)

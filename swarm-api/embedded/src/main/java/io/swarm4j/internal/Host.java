@@ -58,6 +58,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -82,6 +83,7 @@ public abstract class Host implements AutoCloseable {
   private final EngineOptions options;
   private final Waiting waiting;
   private final TaskAccess taskAccess;
+  private final BatchLoop batches;
   private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
   private volatile boolean closed;
@@ -89,6 +91,7 @@ public abstract class Host implements AutoCloseable {
   Host(EngineOptions options) {
     this.options = options;
     this.waiting = new Waiting(options.time());
+    this.batches = new BatchLoop(options.time(), "swarm-" + options.name() + "-batches");
     this.taskAccess =
         new TaskAccess(
             options.name(),
@@ -382,7 +385,12 @@ public abstract class Host implements AutoCloseable {
 
   /** The same for all changes, which pile up for a while. */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
-    return feed().follow(after, batch -> watchLoop().schedule(delay, batch), listener);
+    return follow(after, batches.delaying(delay), listener);
+  }
+
+  /** Watches all changes for a listener that starts afresh whenever it is lost. */
+  AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
+    return feed().follow(after, executor, listener);
   }
 
   /** Watches what happens from now on. */
@@ -428,6 +436,7 @@ public abstract class Host implements AutoCloseable {
   final void endWaits() {
     closed = true;
     waits.forEach(Host::giveUp);
+    batches.close();
   }
 
   private static void giveUp(CompletableFuture<?> wait) {

@@ -11,16 +11,15 @@ import java.util.function.Predicate;
 
 /** Watches that go on at another manager, without a gap, when the one that they watch is gone. */
 final class RovingWatches {
-  private final Executor executor;
   private final List<Watch> watches = new ArrayList<>();
 
-  RovingWatches(Executor executor) {
-    this.executor = executor;
-  }
-
   AutoCloseable add(
-      ChangeFeed feed, long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    Watch watch = new Watch(after, filter, listener);
+      ChangeFeed feed,
+      long after,
+      Predicate<Change> filter,
+      Executor executor,
+      ChangeFeed.Listener listener) {
+    Watch watch = new Watch(after, filter, executor, listener);
     watch.follow(feed);
     watches.add(watch);
     return watch;
@@ -32,13 +31,15 @@ final class RovingWatches {
 
   private final class Watch implements AutoCloseable, ChangeFeed.Listener {
     private final Predicate<Change> filter;
+    private final Executor executor;
     private final ChangeFeed.Listener listener;
     private long seen;
     private AutoCloseable present = () -> {};
 
-    Watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
+    Watch(long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
       this.seen = after;
       this.filter = filter;
+      this.executor = executor;
       this.listener = listener;
     }
 

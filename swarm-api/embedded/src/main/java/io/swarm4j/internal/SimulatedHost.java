@@ -16,6 +16,7 @@ import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -23,7 +24,7 @@ import java.util.function.Predicate;
 public final class SimulatedHost extends Host {
   private final SimulatedCluster cluster;
   private final Loop watchLoop;
-  private final RovingWatches watches;
+  private final RovingWatches watches = new RovingWatches();
 
   /** Takes over a swarm that runs. */
   public SimulatedHost(SimulatedCluster cluster) {
@@ -33,7 +34,6 @@ public final class SimulatedHost extends Host {
             .build());
     this.cluster = cluster;
     this.watchLoop = cluster.time().newLoop("watchers");
-    this.watches = new RovingWatches(watchLoop);
     cluster.onLeader(() -> watches.follow(leader().store().feed()));
   }
 
@@ -64,7 +64,12 @@ public final class SimulatedHost extends Host {
 
   @Override
   public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    return watches.add(leader().store().feed(), after, filter, listener);
+    return watches.add(leader().store().feed(), after, filter, watchLoop, listener);
+  }
+
+  @Override
+  AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
+    return watches.add(leader().store().feed(), after, change -> true, executor, listener);
   }
 
   @Override
