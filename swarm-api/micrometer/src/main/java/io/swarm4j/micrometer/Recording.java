@@ -3,11 +3,11 @@ package io.swarm4j.micrometer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -20,8 +20,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the meters of one registry in step with a swarm. It looks at changes, never at the whole
- * state, so that it costs the same however many tasks there are.
+ * Keeps the meters of one registry in step with a swarm: counters and timers follow its changes,
+ * and gauges read its newest state.
  */
 final class Recording implements ChangeFeed.Listener, AutoCloseable {
   /** Far less than between two scrapes, and than the swarm keeps changes for its watchers. */
@@ -29,6 +29,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
 
   private final Swarm swarm;
   private final Meters meters;
+  private final TaskCounts counts = new TaskCounts();
   private final TaskMeters tasks;
   private final StateMeters state;
 
@@ -43,7 +44,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   Recording(Swarm swarm, MeterRegistry registry) {
     this.swarm = swarm;
     this.meters = new Meters(registry);
-    this.tasks = new TaskMeters(meters);
+    this.tasks = new TaskMeters(meters, counts);
     this.state = new StateMeters(meters);
     this.process = new ProcessMeters(meters, swarm);
     follow();
@@ -58,7 +59,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     services.clear();
     view.services().forEach(service -> change(null, service));
     tasks.reset();
-    view.tasks().forEach(task -> move(null, task));
+    counts.set(view);
     state.set(view);
     watch = swarm.watchInBatches(view.revision(), DELAY, this);
   }
@@ -69,15 +70,12 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       return;
     }
     for (Change change : changes) {
-      if (change.latest() instanceof Task) {
-        Task before = (Task) change.before();
-        Task after = (Task) change.after();
-        if (isNews(before, after)) {
-          move(before, after);
-          tasks.changed(before, after, commit.after());
+      if (change.after() instanceof Task task) {
+        if (!task.state().isBefore(TaskState.RUNNING) && change.before() instanceof Task before) {
+          tasks.changed(before, task, commit.after());
         }
-      } else if (change.latest() instanceof Node) {
-        tasks.changed((Node) change.before(), (Node) change.after(), commit.after());
+      } else if (change.after() instanceof Node node) {
+        tasks.changed((Node) change.before(), node, commit.after());
       } else if (change.latest() instanceof Service) {
         Service before = (Service) change.before();
         Service after = (Service) change.after();
@@ -85,32 +83,8 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         state.changed(before, after);
       }
     }
+    counts.set(commit.after());
     state.set(commit.after());
-  }
-
-  private static boolean isNews(@Nullable Task before, @Nullable Task after) {
-    return before == null
-        || after == null
-        || before.state() != after.state()
-        || before.status().reason() != after.status().reason();
-  }
-
-  private void move(@Nullable Task before, @Nullable Task after) {
-    tasks.move(before, after);
-    if (before != null) {
-      count(before, -1);
-    }
-    if (after != null) {
-      count(after, 1);
-    }
-  }
-
-  /** What a lost node was last heard to run does not make up for what is missing elsewhere. */
-  private void count(Task task, int by) {
-    ServiceMeters service = services.get(task.serviceId());
-    if (service != null && !(task.status().reason() instanceof Reason.NodeLost)) {
-      service.count(task.state(), by);
-    }
   }
 
   /** A service that is removed gives its name free at once, while its tasks still end. */
@@ -124,7 +98,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       }
     } else {
       services
-          .computeIfAbsent(after.id(), id -> new ServiceMeters(meters, after.name()))
+          .computeIfAbsent(after.id(), id -> new ServiceMeters(meters, counts, id, after.name()))
           .set(after);
     }
   }

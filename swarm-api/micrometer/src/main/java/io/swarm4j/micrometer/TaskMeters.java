@@ -17,12 +17,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Why tasks wait and end, and how long they take to run. */
 final class TaskMeters {
-  private final Map<Class<?>, AtomicInteger> waiting = new HashMap<>();
   private final Map<Class<?>, Counter> ended = new HashMap<>();
 
   /** When the last task of a place was lost, for as long as no other runs there. */
@@ -31,15 +29,17 @@ final class TaskMeters {
   private final Timer start;
   private final Timer replacement;
 
-  TaskMeters(Meters meters) {
+  TaskMeters(Meters meters, TaskCounts counts) {
     for (Class<?> reason : Reason.class.getPermittedSubclasses()) {
       Tags tags = Tags.of("reason", text(reason));
       ended.put(
           reason, meters.counter("swarm.tasks.ended", tags, "Tasks that have ended, by reason"));
       if (reason != Reason.InProgress.class) {
-        AtomicInteger count = new AtomicInteger();
-        waiting.put(reason, count);
-        meters.gauge("swarm.tasks.waiting", tags, "Tasks that are waiting, by reason", () -> count);
+        meters.gauge(
+            "swarm.tasks.waiting",
+            tags,
+            "Tasks that are waiting, by reason",
+            () -> counts.waitingFor(reason));
       }
     }
     start = meters.timer("swarm.task.start", "Time from the creation of a task until it runs");
@@ -55,30 +55,14 @@ final class TaskMeters {
         : reason.getSimpleName().replaceAll("(?<=[a-z])(?=[A-Z])", "_").toLowerCase(Locale.ROOT);
   }
 
-  /** Forgets who waits and what was lost, for a new look at the whole state. */
+  /** Forgets what was lost, for a new look at the whole state. */
   void reset() {
     losses.clear();
-    waiting.values().forEach(count -> count.set(0));
   }
 
-  /** Counts who waits. */
-  void move(@Nullable Task before, @Nullable Task after) {
-    wait(before, -1);
-    wait(after, 1);
-  }
-
-  private void wait(@Nullable Task task, int by) {
-    Reason reason =
-        task == null || !task.state().isBefore(TaskState.RUNNING) ? null : task.status().reason();
-    AtomicInteger count = reason == null ? null : waiting.get(reason.getClass());
-    if (count != null) {
-      count.addAndGet(by);
-    }
-  }
-
-  /** Takes note of a task that runs now, has ended or is forgotten. */
-  void changed(@Nullable Task before, @Nullable Task after, View view) {
-    if (before == null || after == null || before.state() == after.state()) {
+  /** Takes note of a task that runs now, or has ended. */
+  void changed(Task before, Task after, View view) {
+    if (before.state() == after.state()) {
       return;
     }
     if (after.state() == TaskState.RUNNING) {
@@ -109,10 +93,10 @@ final class TaskMeters {
   }
 
   /** Takes note of the tasks of a node that is lost, or back. */
-  void changed(@Nullable Node before, @Nullable Node after, View view) {
+  void changed(@Nullable Node before, Node after, View view) {
     boolean wasLost = before != null && before.status().state() == NodeState.DOWN;
-    boolean isLost = after != null && after.status().state() == NodeState.DOWN;
-    if (after == null || wasLost == isLost) {
+    boolean isLost = after.status().state() == NodeState.DOWN;
+    if (wasLost == isLost) {
       return;
     }
     for (Task task : view.tasksOn(after.id())) {

@@ -1,0 +1,84 @@
+package io.swarm4j.micrometer;
+
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.View;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How many tasks are how far, and why they wait. They are counted when a gauge is read, once for
+ * each state: a task changes many times between two scrapes. Thread-safe.
+ */
+final class TaskCounts {
+
+  /** How far a task is, as coarse as a graph needs it. */
+  enum Phase {
+    PENDING,
+    PREPARING,
+    STARTING,
+    RUNNING;
+
+    /** That of a state; null for tasks that have ended. */
+    static @Nullable Phase of(TaskState state) {
+      return switch (state) {
+        case NEW, PENDING -> PENDING;
+        case ASSIGNED, ACCEPTED, PREPARING, READY -> PREPARING;
+        case STARTING -> STARTING;
+        case RUNNING -> RUNNING;
+        default -> null;
+      };
+    }
+  }
+
+  private static final int PHASES = Phase.values().length;
+
+  private final Map<ServiceId, int[]> byPhase = new HashMap<>();
+  private final Map<Class<?>, Integer> waiting = new HashMap<>();
+  private volatile View newest = View.EMPTY;
+  private View counted = View.EMPTY;
+
+  void set(View view) {
+    newest = view;
+  }
+
+  synchronized int of(ServiceId service, Phase phase) {
+    count();
+    int[] counts = byPhase.get(service);
+    return counts == null ? 0 : counts[phase.ordinal()];
+  }
+
+  synchronized int waitingFor(Class<?> reason) {
+    count();
+    return waiting.getOrDefault(reason, 0);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a view never changes
+  private void count() {
+    View view = newest;
+    if (view != counted) {
+      counted = view;
+      byPhase.clear();
+      waiting.clear();
+      view.tasks().forEach(this::count);
+    }
+  }
+
+  private void count(Task task) {
+    Phase phase = Phase.of(task.state());
+    if (phase == null) {
+      return;
+    }
+    Reason reason = task.status().reason();
+    if (reason != null && phase != Phase.RUNNING) {
+      waiting.merge(reason.getClass(), 1, Integer::sum);
+    }
+    // What a lost node was last heard to run does not make up for what is missing elsewhere.
+    if (!(reason instanceof Reason.NodeLost)) {
+      byPhase.computeIfAbsent(task.serviceId(), service -> new int[PHASES])[phase.ordinal()]++;
+    }
+  }
+}
