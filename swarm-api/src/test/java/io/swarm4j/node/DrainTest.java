@@ -2,6 +2,7 @@ package io.swarm4j.node;
 
 import static io.swarm4j.node.TestNodes.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node.Availability;
@@ -9,10 +10,12 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +70,36 @@ class DrainTest {
         .isTrue();
 
     worker.close();
+    worker = nodes.start("w1");
+
+    assertThat(isSoon(Availability.ACTIVE)).isTrue();
+  }
+
+  @Test
+  void itIsActiveWhenItIsBackThoughItHadToAskTwice() {
+    worker.drain(LIMIT);
+    worker.drain(LIMIT);
+    assertThat(swarm.nodes().get("w1").spec().labels()).containsKey(Departures.STOPPED);
+
+    worker.close();
+    worker = nodes.start("w1");
+
+    assertThat(isSoon(Availability.ACTIVE)).isTrue();
+    assertThat(swarm.nodes().get("w1").spec().labels()).isEmpty();
+  }
+
+  @Test
+  void itIsActiveWhenItIsBackThoughItNeverHeardThatItWasDrained() {
+    String address = manager.address();
+    manager.close();
+    assertThatThrownBy(() -> worker.drain(LIMIT)).isInstanceOf(UnavailableException.class);
+    worker.close();
+    manager = nodes.own(nodes.builder(manager.hostname()).listen(address).start());
+    swarm = manager.swarm();
+    // what the request would have done, had only its answer been lost
+    swarm.nodes().update("w1", spec -> spec.withLabels(Map.of(Departures.STOPPED, "true")));
+    swarm.nodes().availability("w1", Availability.DRAIN);
+
     worker = nodes.start("w1");
 
     assertThat(isSoon(Availability.ACTIVE)).isTrue();

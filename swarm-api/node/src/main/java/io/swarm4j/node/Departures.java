@@ -6,13 +6,22 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
 import io.swarm4j.node.NodeProtocol.DrainRequest;
 import io.swarm4j.node.NodeProtocol.Drained;
 import io.swarm4j.node.NodeProtocol.LeaveRequest;
 import io.swarm4j.store.Transaction;
+import java.util.HashMap;
+import java.util.Map;
 
 /** Nodes that leave, for good or for a while. */
 final class Departures {
+  /**
+   * The label of a node that has drained itself. The swarm remembers that, because the node may not
+   * hear the answer to its request.
+   */
+  static final String STOPPED = "swarm4j.drained-until-restart";
+
   private Departures() {}
 
   /**
@@ -43,17 +52,33 @@ final class Departures {
     if (node == null) {
       return new Drained(false, false);
     }
-    Availability from = request.begin() ? Availability.ACTIVE : Availability.DRAIN;
-    Availability to = request.begin() ? Availability.DRAIN : Availability.ACTIVE;
-    boolean possible =
-        !request.begin()
-            || tx.nodes().stream()
-                .anyMatch(other -> !other.id().equals(id) && other.isSchedulable());
-    boolean changes = possible && node.spec().availability() == from;
-    if (changes) {
-      node = tx.put(node.withSpec(node.spec().withAvailability(to)));
+    NodeSpec spec = request.begin() ? drained(tx, node) : back(node.spec());
+    if (!spec.equals(node.spec())) {
+      tx.put(node.withSpec(spec));
     }
-    return new Drained(node.spec().availability() == Availability.DRAIN, changes);
+    return new Drained(spec.availability() == Availability.DRAIN, isDrainedForItsStop(spec));
+  }
+
+  private static NodeSpec drained(Transaction tx, Node node) {
+    NodeSpec spec = node.spec();
+    if (spec.availability() != Availability.ACTIVE
+        || tx.nodes().stream().filter(Node::isSchedulable).allMatch(node::equals)) {
+      return spec;
+    }
+    Map<String, String> labels = new HashMap<>(spec.labels());
+    labels.put(STOPPED, "true");
+    return spec.withAvailability(Availability.DRAIN).withLabels(labels);
+  }
+
+  private static NodeSpec back(NodeSpec spec) {
+    Map<String, String> labels = new HashMap<>(spec.labels());
+    labels.remove(STOPPED);
+    return spec.withLabels(labels)
+        .withAvailability(isDrainedForItsStop(spec) ? Availability.ACTIVE : spec.availability());
+  }
+
+  private static boolean isDrainedForItsStop(NodeSpec spec) {
+    return spec.availability() == Availability.DRAIN && spec.labels().containsKey(STOPPED);
   }
 
   private static boolean isUnseen(Node node) {

@@ -554,10 +554,11 @@ final class MemberNode implements AutoCloseable {
    * @throws UnavailableException if no manager that leads is reached
    */
   void drain(Duration limit) {
+    directory.saveDrained(true); // also if the answer is lost
     Drained drained =
         Joining.await(calls.call(NodeProtocol.DRAIN, new DrainRequest(true), LEAVE_LIMIT));
-    if (drained.changed()) {
-      directory.saveDrained(true);
+    if (!drained.forItsStop()) {
+      directory.saveDrained(false);
     }
     if (drained.drained()) {
       agent.idle(limit).toCompletableFuture().join();

@@ -392,7 +392,7 @@ final class NodeDirectory implements AutoCloseable {
     }
   }
 
-  /** Whether this node had itself drained before it was stopped. */
+  /** Whether this node may have had itself drained before it was stopped. */
   boolean isDrained() {
     return Files.exists(path.resolve(DRAINED));
   }

@@ -268,9 +268,9 @@ final class NodeProtocol {
   /**
    * Whether a node is drained.
    *
-   * @param changed whether the request has changed that
+   * @param forItsStop whether that ends when the node is back
    */
-  record Drained(boolean drained, boolean changed) {}
+  record Drained(boolean drained, boolean forItsStop) {}
 
   /**
    * A container of the caller's engine is gone.

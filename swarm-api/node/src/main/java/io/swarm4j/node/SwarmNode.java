@@ -110,7 +110,8 @@ public final class SwarmNode implements AutoCloseable {
             resumed.renewSoon(); // it was about to become a manager, and is told how again
           }
         });
-    LOG.info("continues as {}", resumed.identity());
+    NodeIdentity identity = resumed.identity();
+    LOG.info("continues as node {} of swarm {}", identity.node(), identity.cluster());
   }
 
   private void begin(MemberNode fresh, Runnable work) {
