@@ -24,6 +24,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/swarm4j} in the layout of the archive, with the classes of this build. */
@@ -68,6 +70,10 @@ class InstalledNodeTest {
   private Process start(String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of(home.resolve("bin/swarm4j").toString()));
     command.addAll(List.of(arguments));
+    return start(command);
+  }
+
+  private Process start(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder
         .environment()
@@ -112,6 +118,27 @@ class InstalledNodeTest {
     }
     node.destroy();
     assertThat(node.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void underSystemdItSaysWhenItAnswersAndKeepsItsTokensOutOfTheJournal() throws Exception {
+    Path notify = Files.writeString(home.resolve("bin/systemd-notify"), "#!/bin/sh\necho told $*");
+    assertThat(notify.toFile().setExecutable(true)).isTrue();
+    String unit =
+        """
+        export PATH="$0/bin:$PATH" NOTIFY_SOCKET="$0/notify"
+        export JOURNAL_STREAM="$(stat -L -c %d:%i /proc/$$/fd/1)"
+        exec swarm4j node --init --runtime process --listen 127.0.0.1:0 --data "$0/d" --engine "$0/s"
+        """;
+
+    Process node = start(List.of("sh", "-c", unit, home.toString()));
+
+    BufferedReader said = node.inputReader(UTF_8);
+    assertThat(said.lines().takeWhile(line -> !line.equals("told --ready")))
+        .anyMatch(line -> line.contains("docker swarm join-token"))
+        .noneMatch(line -> line.contains("SWMTKN") || line.contains("Ctrl-C"));
+    assertThat(NodeSocket.ask(home.resolve("s"), "GET", "/_ping")).isEqualTo("OK");
   }
 
   @Test

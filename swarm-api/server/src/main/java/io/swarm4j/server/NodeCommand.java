@@ -178,7 +178,10 @@ public class NodeCommand implements Callable<Integer> {
     run(
         (node, signal) -> {
           runtime.warning(images).ifPresent(out::println);
-          out.println("Ctrl-C stops this node; it remains a member.");
+          if (!Systemd.keepsOutput()) {
+            out.println("Ctrl-C stops this node; it remains a member.");
+          }
+          Systemd.tellReady(out);
           signal.await();
           drain(node);
         });
@@ -257,6 +260,10 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private void tellHowOthersJoin(SwarmNode node) {
+    if (engine != null && Systemd.keepsOutput()) {
+      out.println("to add a node, get a token from 'docker swarm join-token worker', or 'manager'");
+      return;
+    }
     for (NodeRole each : List.of(NodeRole.WORKER, NodeRole.MANAGER)) {
       out.printf(
           "to add a %s:  %s --join %s %s --data DIR%n",
