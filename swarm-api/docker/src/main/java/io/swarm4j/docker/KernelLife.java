@@ -132,7 +132,7 @@ final class KernelLife {
               if (failure != null) {
                 LOG.debug("the rules of the host are looked at again", failure);
               } else if (restored) {
-                LOG.warn("the swarm's rules of nftables were gone, and are in place again");
+                LOG.warn("the host's firewall lacked the swarm's rules, and has them now");
               }
               loop.schedule(FLUSH_CHECK, this::watchForFlush);
             });

@@ -126,16 +126,18 @@ public final class KernelPlane implements AutoCloseable {
 
   /**
    * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
-   * firewall. Much cheaper than {@link #diagnose}.
+   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}.
    *
-   * @return whether they were
+   * @return whether rules were missing
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
     return onLoop(
         () -> {
           KernelConfig present = inForce;
-          if (present == null || kernel.hasTable()) {
+          if (present == null) {
             return false;
+          } else if (kernel.hasTable()) {
+            return kernel.reopenFirewall();
           }
           certain = false;
           kernel.replace(present);

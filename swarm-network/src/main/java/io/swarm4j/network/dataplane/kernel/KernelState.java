@@ -33,6 +33,7 @@ final class KernelState {
   private final CommandRunner commands;
   private final NftChanges session;
   private final Ipsec ipsec;
+  private final HostFirewall firewall;
 
   /** For tasks whose services have changed: the next change spares the start of a process. */
   private final Map<String, NftChanges> taskSessions = new TreeMap<>();
@@ -47,6 +48,7 @@ final class KernelState {
     this.commands = commands;
     this.session = commands.nft(namespace);
     this.ipsec = new Ipsec(namespace, commands);
+    this.firewall = new HostFirewall(namespace, commands);
   }
 
   /** Puts a configuration in the place of whatever there is of ours. */
@@ -61,9 +63,10 @@ final class KernelState {
     } else {
       removeIpv6();
     }
-    forgetSoon();
+    tryToAdd(NatTable.FORGET_SOON, "published ports get no time-outs of their own");
+    tryToAdd(DroppedQueries.create(), "a firewall that drops queries for names goes unnoticed");
     followFlows(NatTable.ofHost(config));
-    DockerFirewall.open(namespace, commands);
+    firewall.open();
     config.tasks().forEach(this::replaceTask);
   }
 
@@ -98,17 +101,23 @@ final class KernelState {
         .anyMatch(words -> List.of(words).equals(List.of("table", Family.V4.word, NatTable.NAME)));
   }
 
+  /** Gives the host's iptables the rules that they lack; returns whether there were any. */
+  boolean reopenFirewall() {
+    return firewall.open();
+  }
+
   private void removeIpv6() {
     if (list(namespace, Family.V6) != null) {
       nft(namespace, Family.V6.removal());
     }
   }
 
-  private void forgetSoon() {
+  /** Adds a part to the host's table that not every kernel has. */
+  private void tryToAdd(List<String> part, String otherwise) {
     try {
-      nft(namespace, NatTable.FORGET_SOON);
+      nft(namespace, part);
     } catch (KernelException unsupported) {
-      log.info("published ports get no time-outs of their own: {}", unsupported.getMessage());
+      log.info("{}: {}", otherwise, unsupported.getMessage());
     }
   }
 
@@ -496,6 +505,7 @@ final class KernelState {
     strays(config).forEach(stray -> found.add(stray.difference()));
     found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
     compare("nftables of the host", namespace, NatTable.ofHost(config), found);
+    found.addAll(firewall.differences());
     compare("nftables of the host for IPv6", namespace, NatTable.ofHostIpv6(config), found);
     for (LocalTask task : config.tasks()) {
       List<Difference> ofTask = new ArrayList<>();
@@ -545,6 +555,8 @@ final class KernelState {
     Set<String> maps = new HashSet<>(intended.elements().keySet());
     maps.addAll(actual.keySet());
     maps.removeAll(StaleFlows.SETS);
+    maps.removeAll(DroppedQueries.SETS);
+    found.addAll(DroppedQueries.differences(actual));
     for (String map : maps.stream().sorted().toList()) {
       compare(
           place + ", " + map + " ",
@@ -587,7 +599,7 @@ final class KernelState {
 
   /** Removes all that is ours on the host; what is in the tasks' namespaces goes with these. */
   void remove() {
-    DockerFirewall.close(namespace, commands);
+    firewall.close();
     ipsec.remove();
     nft(namespace, Family.V4.removal());
     removeIpv6();

@@ -144,12 +144,18 @@ final class Hosts implements AutoCloseable {
 
   /** Lets a task answer each datagram to port 90 by its name. */
   void answerDatagrams(String task) {
+    answerDatagrams(task, 90);
+  }
+
+  /** The same for a task or host, and any port. */
+  void answerDatagrams(String task, int port) {
     String script =
-        "$s = IO::Socket::INET->new(Proto => 'udp', LocalPort => 90);"
+        "$s = IO::Socket::INET->new(Proto => 'udp', LocalPort => $ARGV[1]);"
             + " $s->send($ARGV[0]) while $s->recv($_, 99)";
     servers.add(
-        ProcessCommands.start(namespace(task).command("perl", PERL_SOCKETS, "-e", script, task)));
-    run(task, "sh", "-c", "until ss -Hlun sport = 90 | grep -q .; do :; done");
+        ProcessCommands.start(
+            namespace(task).command("perl", PERL_SOCKETS, "-e", script, task, "" + port)));
+    run(task, "sh", "-c", "until ss -Hlun sport = " + port + " | grep -q .; do :; done");
   }
 
   /**
