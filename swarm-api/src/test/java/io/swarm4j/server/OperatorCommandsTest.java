@@ -2,9 +2,12 @@ package io.swarm4j.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -73,6 +76,29 @@ class OperatorCommandsTest {
     assertThat(Files.exists(file)).isTrue();
     try (SwarmNode restored = node("m2").restore(file, saved.substring(2))) {
       assertThat(restored.swarm().services().get("web").name()).isEqualTo("web");
+    }
+  }
+
+  @Test
+  void theDoctorNamesAServiceWhoseNetworkIsFull() {
+    String socket = folder.resolve("engine.sock").toString();
+    try (SwarmNode node = node("m1").start();
+        EngineApi api = EngineApi.of(NodeSeat.of(node)).unixSocket(Path.of(socket)).start()) {
+      assertThat(api.hosts()).hasSize(1);
+      node.init();
+      Swarm swarm = node.swarm();
+      swarm.networks().create(NetworkSpecBuilder.builder().name("front").build());
+      ServiceSpec web = ServiceSpec.of("web", "app").withNetwork("front").withReplicas(300);
+      swarm.services().create(web.withConstraint("node.hostname==none"));
+      swarm.await(
+          view ->
+              view.tasks().stream()
+                  .anyMatch(task -> task.status().reason() instanceof Reason.Allocation),
+          Duration.ofSeconds(60));
+
+      assertThat(run("doctor", "--engine", socket))
+          .startsWith("1 service web waits: ")
+          .contains("front");
     }
   }
 

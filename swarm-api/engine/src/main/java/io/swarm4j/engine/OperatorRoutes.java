@@ -7,6 +7,8 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +55,7 @@ final class OperatorRoutes {
       }
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
+    found.addAll(shortages(swarm.view()));
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
         .thenApply(
             diagnoses -> {
@@ -68,6 +71,17 @@ final class OperatorRoutes {
               }
               return text(verdict(found));
             });
+  }
+
+  /** The services whose tasks get no network, address or port. */
+  private static List<String> shortages(View view) {
+    return view.tasks().stream()
+        .filter(
+            task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
+        .map(task -> "service " + view.specOf(task).name() + " waits: " + task.status().err())
+        .distinct()
+        .sorted()
+        .toList();
   }
 
   private static String verdict(List<String> found) {
