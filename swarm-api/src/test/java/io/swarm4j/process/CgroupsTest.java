@@ -8,12 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** On folders that look like control groups: what is written where. */
 class CgroupsTest {
   private static final ResourceRequirements LIMITS =
       new ResourceRequirements(Resources.of(1.5, 64L << 20), null, 100);
+
+  private static final String PID = Long.toString(ProcessHandle.current().pid());
 
   @TempDir Path dir;
   private Path root;
@@ -44,6 +50,52 @@ class CgroupsTest {
     assertThat(group.ranOutOfMemory()).isFalse();
     Files.writeString(own.resolve("task/memory.events"), "oom 2\noom_kill 1\n");
     assertThat(group.ranOutOfMemory()).isTrue();
+  }
+
+  /** A group of the second version with this JVM and other processes in it. */
+  private Path occupied(String name, String others) throws Exception {
+    Path own = Files.createDirectories(root.resolve(name));
+    Files.writeString(root.resolve("cgroup.controllers"), "cpu memory pids");
+    Files.writeString(own.resolve("cgroup.type"), "domain");
+    Files.writeString(own.resolve("cgroup.subtree_control"), "");
+    Files.writeString(own.resolve("cgroup.procs"), PID + "\n" + others);
+    Files.writeString(self, "0::/" + name + "\n");
+    return own;
+  }
+
+  @Test
+  void inTheSecondVersionThisJvmMovesBesideItsTasksOnce() throws Exception {
+    Path own = occupied("mine", "");
+
+    Cgroups first = Cgroups.detect(root, self);
+    Files.writeString(self, "0::/mine/swarm4j-node\n");
+    Cgroups second = Cgroups.detect(root, self);
+
+    assertThat(own.resolve("swarm4j-node/cgroup.procs")).hasContent(PID);
+    assertThat(first.create("a", LIMITS).orElseThrow().folders()).containsExactly(own.resolve("a"));
+    assertThat(second.create("b", LIMITS).orElseThrow().folders())
+        .containsExactly(own.resolve("b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shared-with-a-shell, 1", "app.service, ''", "session-1.scope, ''"})
+  void aGroupOfOthersIsLeftAsItIs(String name, String others) throws Exception {
+    Path own = occupied(name, others);
+
+    Cgroups cgroups = Cgroups.detect(root, self);
+
+    assertThat(cgroups.version()).isEqualTo(Cgroups.Version.NONE);
+    assertThat(cgroups.create("task", LIMITS)).isEmpty();
+    assertThat(own.resolve("cgroup.subtree_control")).isEmptyFile();
+    assertThat(own.resolve("swarm4j-node")).doesNotExist();
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aUnitOfSystemdEnforcesLimitsIfItsGroupIsDelegated() throws Exception {
+    Files.setAttribute(occupied("app.service", ""), "user:delegate", new byte[] {'1'});
+
+    assertThat(Cgroups.detect(root, self).canEnforce(LIMITS)).isTrue();
   }
 
   @Test

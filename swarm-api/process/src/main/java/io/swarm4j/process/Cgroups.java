@@ -33,7 +33,7 @@ final class Cgroups {
 
   private final Version version;
 
-  /** The group of this JVM, by controller; one and the same for all of them in version 2. */
+  /** Where tasks get their groups, by controller; the same for all of them in version 2. */
   private final Map<String, Path> own;
 
   private Cgroups(Version version, Map<String, Path> own) {
@@ -59,7 +59,7 @@ final class Cgroups {
         return v2(root, memberships);
       }
       return v1(root, memberships);
-    } catch (IOException notLinux) {
+    } catch (IOException notLinuxOrNotAllowed) {
       return new Cgroups(Version.NONE, Map.of());
     }
   }
@@ -89,10 +89,11 @@ final class Cgroups {
       }
     }
     Map<String, Path> found = new LinkedHashMap<>();
-    if (Files.isWritable(group)) {
+    Path parent = OwnCgroup.vacate(group).orElse(null);
+    if (parent != null) {
       for (String controller : CONTROLLERS) {
-        if (delegate(group, controller)) {
-          found.put(controller, group);
+        if (delegate(parent, controller)) {
+          found.put(controller, parent);
         }
       }
     }

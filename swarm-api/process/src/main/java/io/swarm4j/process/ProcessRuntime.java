@@ -40,10 +40,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A task is its first process and all that this one starts: when it ends, they are killed, and
  * if this JVM crashes, {@link #recover} kills them in its next life. Limits of memory, CPU and
- * processes need control groups that this JVM may write; without them they are not enforced, which
- * the log says once and the node's label {@code swarm4j.limits} always ({@code none}, {@code v1} or
- * {@code v2}). Works without root. What a process cannot be given, such as a user of its own, is
- * refused.
+ * processes need a control group that this JVM has for itself; without one they are not enforced,
+ * which the log says once and the node's label {@code swarm4j.limits} always ({@code none}, {@code
+ * v1} or {@code v2}). Works without root. What a process cannot be given, such as a user of its
+ * own, is refused.
  */
 public final class ProcessRuntime implements Runtime {
   /** The engine label that says how limits are enforced. */
@@ -173,7 +173,8 @@ public final class ProcessRuntime implements Runtime {
   Optional<TaskCgroup> limits(String task, ResourceRequirements wanted) throws IOException {
     if (!cgroups.canEnforce(wanted) && warned.compareAndSet(false, true)) {
       LOG.warn(
-          "limits of tasks are not all enforced: this process may not write the control groups");
+          "limits of tasks are not all enforced: this process needs a control group of its own that"
+              + " it may write, under systemd a unit with Delegate=yes");
     }
     return cgroups.create(data.cgroup(task), wanted);
   }
