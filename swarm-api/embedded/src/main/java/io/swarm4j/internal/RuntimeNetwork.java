@@ -88,17 +88,7 @@ public final class RuntimeNetwork extends ManagerNetwork {
 
   @Override
   CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
-    long intended = views.get().revision();
-    return own.diagnose(repair)
-        .handle(
-            (found, failure) ->
-                List.of(
-                    new Diagnosis(
-                        node,
-                        intended,
-                        own.appliedRevision(),
-                        failure == null ? found : List.of(),
-                        failure == null ? "" : failure.toString())));
+    return new OwnPlane(node, own, views).diagnose(repair);
   }
 
   @Override

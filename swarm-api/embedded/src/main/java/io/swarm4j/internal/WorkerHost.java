@@ -1,6 +1,8 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeOptions;
+import io.swarm4j.PortProblem;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -15,6 +17,7 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -24,6 +27,7 @@ public final class WorkerHost extends Host {
   private final FollowedState tasks;
   private final NodeStreams streams;
   private final Runtime runtime;
+  private final OwnPlane plane;
   private final Loop watchLoop;
 
   /**
@@ -32,17 +36,20 @@ public final class WorkerHost extends Host {
    * @param tasks its own ones, with their services and networks; not closed with this
    * @param streams ways into them
    * @param runtime what runs them
+   * @param plane what carries their networks
    */
   public WorkerHost(
       EngineOptions options,
       FollowedState tasks,
       NodeStreams streams,
       Runtime runtime,
+      OwnPlane plane,
       Loop watchLoop) {
     super(options);
     this.tasks = tasks;
     this.streams = streams;
     this.runtime = runtime;
+    this.plane = plane;
     this.watchLoop = watchLoop;
   }
 
@@ -106,6 +113,16 @@ public final class WorkerHost extends Host {
   @Override
   Volumes volumes(NodeId id) {
     return runtime.volumes(); // of the only node that it knows
+  }
+
+  @Override
+  CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    return plane.diagnose(repair);
+  }
+
+  @Override
+  public List<PortProblem> portProblems() {
+    return plane.portProblems();
   }
 
   @Override

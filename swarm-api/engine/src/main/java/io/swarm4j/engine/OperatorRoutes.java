@@ -45,17 +45,20 @@ final class OperatorRoutes {
   /** Names all that is wrong, a line each. */
   private CompletionStage<Response> examine(boolean repair) {
     List<String> found = new ArrayList<>(access.seat().troubles());
-    Swarm swarm = access.seat().swarm();
-    if (swarm == null || !found.isEmpty()) {
+    Swarm whole = found.isEmpty() ? access.seat().swarm() : null;
+    Swarm swarm = whole == null ? access.seat().local() : whole;
+    if (swarm == null) {
       return CompletableFuture.completedFuture(text(verdict(found)));
     }
-    for (Node node : swarm.nodes().list()) {
-      if (!node.trouble().isEmpty()) {
-        found.add("node " + node.hostname() + ": " + node.trouble());
+    if (whole != null) {
+      for (Node node : whole.nodes().list()) {
+        if (!node.trouble().isEmpty()) {
+          found.add("node " + node.hostname() + ": " + node.trouble());
+        }
       }
+      found.addAll(shortages(whole.view()));
     }
     swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
-    found.addAll(shortages(swarm.view()));
     return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
         .thenApply(
             diagnoses -> {

@@ -13,6 +13,7 @@ import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.LeaderWarmUp;
 import io.swarm4j.internal.ManagerNetwork;
+import io.swarm4j.internal.OwnPlane;
 import io.swarm4j.internal.ProcessHost;
 import io.swarm4j.internal.WorkerHost;
 import io.swarm4j.model.Network;
@@ -157,10 +158,11 @@ final class MemberNode implements AutoCloseable {
             names());
     OwnTasks tasks = own(new OwnTasks(agent.node(), address, time));
     agent.tell(tasks);
+    OwnPlane plane = new OwnPlane(settings.hostname(), network, state::view);
     worker =
         own(
             new WorkerPart(
-                this::engineOptions, tasks, agent, runtime, watchLoop, agentLoop, calls));
+                this::engineOptions, tasks, agent, runtime, plane, watchLoop, agentLoop, calls));
   }
 
   /** The runtime may not be fit for this machine: what is open by then is closed again. */

@@ -5,6 +5,7 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.OwnPlane;
 import io.swarm4j.internal.WorkerHost;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
@@ -24,6 +25,7 @@ final class WorkerPart implements AutoCloseable {
   private final OwnTasks tasks;
   private final Agent agent;
   private final Runtime runtime;
+  private final OwnPlane plane;
   private final Loop watchLoop;
   private final Loop loop;
   private final LeaderCalls calls;
@@ -42,6 +44,7 @@ final class WorkerPart implements AutoCloseable {
       OwnTasks tasks,
       Agent agent,
       Runtime runtime,
+      OwnPlane plane,
       Loop watchLoop,
       Loop loop,
       LeaderCalls calls) {
@@ -49,6 +52,7 @@ final class WorkerPart implements AutoCloseable {
     this.tasks = tasks;
     this.agent = agent;
     this.runtime = runtime;
+    this.plane = plane;
     this.watchLoop = watchLoop;
     this.loop = loop;
     this.calls = calls;
@@ -60,7 +64,9 @@ final class WorkerPart implements AutoCloseable {
       throw new UnavailableException("this node is closed");
     }
     if (host == null) {
-      host = new WorkerHost(options.get(), tasks.state(), agent.ownStreams(), runtime, watchLoop);
+      host =
+          new WorkerHost(
+              options.get(), tasks.state(), agent.ownStreams(), runtime, plane, watchLoop);
     }
     return host;
   }
