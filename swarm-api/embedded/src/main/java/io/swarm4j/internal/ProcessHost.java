@@ -16,6 +16,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.dataplane.TrafficCounts;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -27,6 +28,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +118,21 @@ public final class ProcessHost extends Host {
 
   @Override
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return manager.isLeading() ? super.submit(request) : forUsers(elsewhere.submit(request));
+    return forUsers(manager.isLeading() ? asLeader(request) : elsewhere.submit(request));
+  }
+
+  /** What has not begun when this manager stops leading goes to the next leader. */
+  private <T> CompletionStage<T> asLeader(Function<Transaction, T> request) {
+    AtomicBoolean begun = new AtomicBoolean();
+    Function<Transaction, T> noted =
+        tx -> {
+          begun.set(true);
+          return request.apply(tx);
+        };
+    Function<Throwable, CompletionStage<T>> otherwise =
+        failure ->
+            begun.get() ? CompletableFuture.failedFuture(failure) : elsewhere.submit(request);
+    return manager.control().submit(noted).exceptionallyCompose(Actor.keep(otherwise));
   }
 
   /** Of other nodes nobody knows here what commands they have. */
