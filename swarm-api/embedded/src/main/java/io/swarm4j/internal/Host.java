@@ -432,7 +432,7 @@ public abstract class Host implements AutoCloseable {
     }
   }
 
-  /** Tells all who wait, and all who will, that the swarm is closed. */
+  /** Tells all who wait, and all who will, that the swarm is closed; calls no more batches. */
   final void endWaits() {
     closed = true;
     waits.forEach(Host::giveUp);

@@ -5,6 +5,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +35,7 @@ final class TaskCounts {
     }
   }
 
-  private static final int PHASES = Phase.values().length;
-
-  private final Map<ServiceId, int[]> byPhase = new HashMap<>();
+  private final Map<ServiceId, Map<Phase, Integer>> byPhase = new HashMap<>();
   private final Map<Class<?>, Integer> waiting = new HashMap<>();
   private volatile View newest = View.EMPTY;
   private View counted = View.EMPTY;
@@ -47,8 +46,7 @@ final class TaskCounts {
 
   synchronized int of(ServiceId service, Phase phase) {
     count();
-    int[] counts = byPhase.get(service);
-    return counts == null ? 0 : counts[phase.ordinal()];
+    return byPhase.getOrDefault(service, Map.of()).getOrDefault(phase, 0);
   }
 
   synchronized int waitingFor(Class<?> reason) {
@@ -78,7 +76,9 @@ final class TaskCounts {
     }
     // What a lost node was last heard to run does not make up for what is missing elsewhere.
     if (!(reason instanceof Reason.NodeLost)) {
-      byPhase.computeIfAbsent(task.serviceId(), service -> new int[PHASES])[phase.ordinal()]++;
+      byPhase
+          .computeIfAbsent(task.serviceId(), service -> new EnumMap<>(Phase.class))
+          .merge(phase, 1, Integer::sum);
     }
   }
 }
