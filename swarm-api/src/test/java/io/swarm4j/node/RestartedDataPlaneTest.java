@@ -2,26 +2,18 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.NodeNetwork;
-import io.swarm4j.NodeOptions;
+import io.swarm4j.IdleDataPlane;
 import io.swarm4j.RuntimeFactory;
-import io.swarm4j.agent.Runtime;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.network.dataplane.Difference;
-import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
-import io.swarm4j.time.Loop;
-import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -54,23 +46,8 @@ class RestartedDataPlaneTest {
   }
 
   /** A data plane that does nothing but keep the first state that it is told. */
-  private static final class FirstSight implements RuntimeFactory, NodeNetwork {
+  private static final class FirstSight extends IdleDataPlane {
     private final CompletableFuture<View> seen = new CompletableFuture<>();
-
-    @Override
-    public Runtime create(NodeOptions node, Time time, Loop loop) {
-      return new SimulatedRuntime(loop, time.newChance(), Map.of());
-    }
-
-    @Override
-    public NodeNetwork network() {
-      return this;
-    }
-
-    @Override
-    public String address() {
-      return "127.0.0.1";
-    }
 
     @Override
     public void begin(NodeId node, Supplier<View> states, ChangeFeed feed) {
@@ -87,21 +64,6 @@ class RestartedDataPlaneTest {
             }
           };
       assertThat(feed.follow(states.get().revision(), Runnable::run, listener)).isNotNull();
-    }
-
-    @Override
-    public CompletionStage<List<Difference>> diagnose(boolean repair) {
-      return CompletableFuture.completedFuture(List.of());
-    }
-
-    @Override
-    public long appliedRevision() {
-      return 0;
-    }
-
-    @Override
-    public CompletionStage<Void> inForce(long revision) {
-      return CompletableFuture.completedFuture(null);
     }
   }
 }

@@ -2,27 +2,18 @@ package io.swarm4j.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.NodeNetwork;
-import io.swarm4j.NodeOptions;
-import io.swarm4j.RuntimeFactory;
+import io.swarm4j.IdleDataPlane;
 import io.swarm4j.Swarm;
-import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
-import io.swarm4j.sim.SimulatedRuntime;
-import io.swarm4j.store.ChangeFeed;
-import io.swarm4j.store.View;
-import io.swarm4j.time.Loop;
-import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -30,10 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -136,42 +125,14 @@ class OperatorCommandsTest {
   }
 
   /** A data plane that lacks a device until it is repaired. */
-  private static final class Damaged implements RuntimeFactory, NodeNetwork {
+  private static final class Damaged extends IdleDataPlane {
     private volatile List<Difference> found = List.of(new Difference("device s4jx1", "up", ""));
-
-    @Override
-    public Runtime create(NodeOptions node, Time time, Loop loop) {
-      return new SimulatedRuntime(loop, time.newChance(), Map.of());
-    }
-
-    @Override
-    public NodeNetwork network() {
-      return this;
-    }
-
-    @Override
-    public String address() {
-      return "127.0.0.1";
-    }
-
-    @Override
-    public void begin(NodeId node, Supplier<View> states, ChangeFeed feed) {}
 
     @Override
     public CompletionStage<List<Difference>> diagnose(boolean repair) {
       List<Difference> before = found;
       found = repair ? List.of() : before;
       return CompletableFuture.completedFuture(before);
-    }
-
-    @Override
-    public long appliedRevision() {
-      return 0;
-    }
-
-    @Override
-    public CompletionStage<Void> inForce(long revision) {
-      return CompletableFuture.completedFuture(null);
     }
   }
 
