@@ -150,7 +150,7 @@ public final class KernelPlane implements AutoCloseable {
   public void forget(String task) {
     loop.execute(
         () -> {
-          kernel.forget(task);
+          kernel.tasks().forget(task);
           KernelConfig present = inForce;
           if (present != null) {
             List<LocalTask> others =
@@ -165,12 +165,12 @@ public final class KernelPlane implements AutoCloseable {
    * does, less what it takes to wrap it.
    */
   public CompletionStage<Integer> mtu() {
-    return onLoop(kernel::mtu);
+    return onLoop(kernel.devices()::mtu);
   }
 
   /** The host's interfaces, those of overlays left out, with their IPv4 addresses. */
   public CompletionStage<Map<String, List<Ip>>> interfaces() {
-    return onLoop(kernel::interfaces);
+    return onLoop(kernel.devices()::interfaces);
   }
 
   /** Removes everything that this or an earlier plane of the node made. */
@@ -265,8 +265,8 @@ public final class KernelPlane implements AutoCloseable {
     String table = commands.run(host.command("cat", "/proc/net/route"), "");
     String ipv6 =
         commands.run(host.command("sh", "-c", "cat /proc/net/ipv6_route 2> /dev/null || true"), "");
-    List<Subnet> routes = new ArrayList<>(HostRoutes.parse(table, KernelState::isOurs));
-    routes.addAll(HostRoutes.parseIpv6(ipv6, KernelState::isOurs));
+    List<Subnet> routes = new ArrayList<>(HostRoutes.parse(table, HostDevices::isOurs));
+    routes.addAll(HostRoutes.parseIpv6(ipv6, HostDevices::isOurs));
     return routes;
   }
 

@@ -85,7 +85,7 @@ record Links(List<Link> all) {
   Map<String, Link> ours() {
     Map<String, Link> ours = new TreeMap<>();
     for (Link link : all) {
-      if (KernelState.isOurs(link.name())) {
+      if (HostDevices.isOurs(link.name())) {
         ours.put(link.name(), link);
       }
     }

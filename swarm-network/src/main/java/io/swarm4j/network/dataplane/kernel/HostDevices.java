@@ -1,0 +1,237 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import static io.swarm4j.network.dataplane.kernel.NamespaceTools.after;
+
+import io.swarm4j.model.Ip;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
+import io.swarm4j.network.dataplane.kernel.Links.Link;
+import io.swarm4j.network.dataplane.kernel.OverlayDevices.Entries;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the bridges and VXLAN devices of a host. Blocks. */
+final class HostDevices {
+  private static final int DEFAULT_MTU = 1500;
+
+  private final NamespaceTools host;
+  private final Ip node;
+
+  HostDevices(NamespaceTools host, Ip node) {
+    this.host = host;
+    this.node = node;
+  }
+
+  /** Puts those of overlays in the place of whatever there is of ours. */
+  void replace(List<Overlay> overlays, int port) {
+    Map<String, Link> present = host.links().ours();
+    List<String> ip = new ArrayList<>();
+    Set<String> fresh = new HashSet<>();
+    for (Overlay overlay : overlays) {
+      Link bridge = present.remove(overlay.bridge());
+      if (bridge == null) {
+        ip.addAll(OverlayDevices.createBridge(overlay, overlay.mtu(mtu())));
+      } else if (!OverlayDevices.isPlaced(bridge, overlay)) {
+        ip.addAll(OverlayDevices.move(overlay));
+      } else {
+        ip.add(OverlayDevices.setLinkAddress(overlay));
+      }
+      if (bridge == null
+          || !present.containsKey(overlay.vxlan())
+          || !usesPort(overlay.vxlan(), port)) {
+        ip.addAll(OverlayDevices.createVxlan(overlay, node, port, overlay.mtu(mtu())));
+        fresh.add(overlay.vxlan());
+      } else {
+        present.remove(overlay.vxlan());
+        ip.addAll(OverlayDevices.join(overlay));
+      }
+    }
+    ip.addAll(0, present.keySet().stream().map(name -> "link del " + name).toList());
+    host.ip(ip);
+    overlays.forEach(this::loosenRouting);
+    overlays.forEach(this::giveIpv6);
+    for (Overlay overlay : overlays) {
+      List<Remote> known = fresh.contains(overlay.vxlan()) ? List.of() : remotes(overlay);
+      entries(OverlayDevices.changes(overlay.vxlan(), known, overlay.remotes()));
+    }
+  }
+
+  /** An earlier swarm may have left the device, with a port of its own. */
+  private boolean usesPort(String vxlan, int port) {
+    return host.lines("ip", "-d", "link", "show", "dev", vxlan).stream()
+        .anyMatch(words -> after(words, "dstport", "").equals(Integer.toString(port)));
+  }
+
+  /** Makes and changes them; what has gone is left to {@link #removeGone}. */
+  void change(List<Overlay> before, List<Overlay> after, int port) {
+    Map<Integer, Overlay> old = byVni(before);
+    for (Overlay overlay : after) {
+      Overlay known = old.get(overlay.vni());
+      if (known == null) {
+        int mtu = overlay.mtu(mtu());
+        host.ip(OverlayDevices.createBridge(overlay, mtu));
+        host.ip(OverlayDevices.createVxlan(overlay, node, port, mtu));
+        loosenRouting(overlay);
+        giveIpv6(overlay);
+      } else if (!OverlayDevices.address(known).equals(OverlayDevices.address(overlay))
+          || !OverlayDevices.ipv6(known).equals(OverlayDevices.ipv6(overlay))) {
+        host.ip(OverlayDevices.move(overlay));
+        giveIpv6(overlay);
+      }
+      List<Remote> remotes = known == null ? List.of() : known.remotes();
+      entries(OverlayDevices.changes(overlay.vxlan(), remotes, overlay.remotes()));
+    }
+  }
+
+  /**
+   * A task on several networks sends its replies through the gateway of any of them, and the host
+   * calls published ports from 127.0.0.1.
+   */
+  private void loosenRouting(Overlay overlay) {
+    String settings = "/proc/sys/net/ipv4/conf/" + overlay.bridge();
+    String script = "cd " + settings + " && echo 2 > rp_filter && echo 1 > route_localnet";
+    host.run("sh", "-c", script);
+  }
+
+  /** Also where the host gives no interface IPv6 unasked. */
+  private void giveIpv6(Overlay overlay) {
+    if (overlay.ipv6() != null) {
+      for (String device : List.of(overlay.bridge(), overlay.vxlan())) {
+        String setting = "/proc/sys/net/ipv6/conf/" + device + "/disable_ipv6";
+        host.run("sh", "-c", "echo 0 > " + setting);
+      }
+      host.ip(OverlayDevices.addIpv6(overlay));
+    }
+  }
+
+  void removeGone(List<Overlay> before, List<Overlay> after) {
+    Map<Integer, Overlay> wanted = byVni(after);
+    for (Overlay overlay : before) {
+      if (!wanted.containsKey(overlay.vni())) {
+        host.ip(OverlayDevices.remove(overlay));
+      }
+    }
+  }
+
+  private static Map<Integer, Overlay> byVni(List<Overlay> overlays) {
+    Map<Integer, Overlay> byVni = new TreeMap<>();
+    overlays.forEach(overlay -> byVni.put(overlay.vni(), overlay));
+    return byVni;
+  }
+
+  /** Whether we have made a device of that name. */
+  static boolean isOurs(String name) {
+    return name.matches("s4j[bx]\\d+");
+  }
+
+  /** The interfaces that are not ours, with their addresses. */
+  Map<String, List<Ip>> interfaces() {
+    Map<String, List<Ip>> found = new TreeMap<>();
+    for (String[] words : host.lines("ip", "-o", "-4", "addr", "show")) {
+      String address = after(words, "inet", "").replaceAll("/.*", "");
+      if (words.length > 1 && !isOurs(words[1]) && !address.isEmpty()) {
+        found.computeIfAbsent(words[1], name -> new ArrayList<>()).add(Ip.parse(address));
+      }
+    }
+    return found;
+  }
+
+  /** What fits through the network between the nodes, once it is wrapped. */
+  int mtu() {
+    String listing = host.run("ip", "-o", "addr", "show", "to", node + "/32");
+    String[] words = listing.split("\\s+");
+    if (words.length < 2) {
+      throw new KernelException("no interface of this node has its address " + node);
+    }
+    String link = host.run("ip", "-o", "link", "show", "dev", words[1]);
+    int outer = Integer.parseInt(after(link.split("\\s+"), "mtu", Integer.toString(DEFAULT_MTU)));
+    return Math.min(outer, 65_535) - OverlayDevices.OVERHEAD;
+  }
+
+  /** Who is where, as far as the device knows completely. */
+  private List<Remote> remotes(Overlay overlay) {
+    Map<String, String> nodes = new TreeMap<>();
+    for (String[] words : host.lines("bridge", "fdb", "show", "dev", overlay.vxlan())) {
+      String dst = after(words, "dst", "");
+      if (!dst.isEmpty()) {
+        nodes.put(words[0], dst);
+      }
+    }
+    List<Remote> found = new ArrayList<>();
+    for (String[] words : host.lines("ip", "neigh", "show", "dev", overlay.vxlan())) {
+      String link = after(words, "lladdr", "");
+      String dst = nodes.get(link);
+      if (dst != null) {
+        Ip holder = OverlayDevices.holder(link);
+        found.add(new Remote(Ip.parse(words[0]), holder, Ip.parse(dst)));
+      }
+    }
+    found.sort(Comparator.comparing(Remote::address));
+    return found;
+  }
+
+  private static void compareDevice(String name, @Nullable Link link, List<Difference> found) {
+    if (link == null || !link.up()) {
+      found.add(new Difference("device " + name, "up", link == null ? "" : "down"));
+    }
+  }
+
+  private void compareRemotes(Overlay overlay, List<Difference> found) {
+    Map<String, String> intended = new TreeMap<>();
+    overlay.remotes().forEach(r -> intended.put(r.address().toString(), r.node().toString()));
+    Map<String, String> actual = new TreeMap<>();
+    remotes(overlay).forEach(r -> actual.put(r.address().toString(), r.node().toString()));
+    Differences.add("entry of " + overlay.vxlan() + " for ", intended, actual, found);
+  }
+
+  private void entries(Entries changes) {
+    host.ip(changes.ip());
+    host.bridge(changes.bridge());
+  }
+
+  /** What differs from the overlays that are meant to be there. */
+  List<Difference> differences(List<Overlay> overlays) {
+    List<Difference> found = new ArrayList<>();
+    Map<String, Link> present = host.links().ours();
+    for (Overlay overlay : overlays) {
+      Link vxlan = present.remove(overlay.vxlan());
+      compareDevice(overlay.vxlan(), vxlan, found);
+      if (vxlan != null) {
+        compareRemotes(overlay, found);
+        if (!vxlan.master().equals(overlay.bridge())) {
+          found.add(
+              new Difference("bridge of " + overlay.vxlan(), overlay.bridge(), vxlan.master()));
+        }
+      }
+      Link bridge = present.remove(overlay.bridge());
+      compareDevice(overlay.bridge(), bridge, found);
+      if (bridge != null) {
+        String place = "address of " + overlay.bridge();
+        Differences.add(place, OverlayDevices.address(overlay), bridge.address(), found);
+        Differences.add(
+            "IPv6 " + place,
+            OverlayDevices.ipv6(overlay),
+            OverlayDevices.ipv6(bridge, overlay),
+            found);
+      }
+    }
+    present.keySet().forEach(name -> found.add(new Difference("device " + name, "", "up")));
+    return found;
+  }
+
+  /** Removes all that are ours. */
+  void removeAll() {
+    host.ip(
+        host.links().ours().keySet().stream()
+            .sorted((a, b) -> b.compareTo(a))
+            .map(d -> "link del " + d)
+            .toList());
+  }
+}

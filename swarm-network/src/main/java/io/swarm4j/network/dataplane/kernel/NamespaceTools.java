@@ -1,0 +1,66 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The programs {@code ip}, {@code bridge} and {@code nft} in one network namespace. Blocks. */
+record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
+
+  void nft(List<String> changes) {
+    batch(changes, "nft", "-f", "-");
+  }
+
+  void ip(List<String> changes) {
+    batch(changes, "ip", "-batch", "-");
+  }
+
+  void bridge(List<String> changes) {
+    batch(changes, "bridge", "-batch", "-");
+  }
+
+  private void batch(List<String> lines, String... program) {
+    if (!lines.isEmpty()) {
+      commands.run(namespace.command(program), String.join("\n", lines) + "\n");
+    }
+  }
+
+  /** What a program says. */
+  String run(String... program) {
+    return commands.run(namespace.command(program), "");
+  }
+
+  /** The same in words, line by line. */
+  List<String[]> lines(String... program) {
+    return run(program).lines().map(line -> line.strip().split("\\s+")).toList();
+  }
+
+  /** The word that follows another. */
+  static String after(String[] words, String key, String otherwise) {
+    for (int i = 0; i + 1 < words.length; i++) {
+      if (words[i].equals(key)) {
+        return words[i + 1];
+      }
+    }
+    return otherwise;
+  }
+
+  Links links() {
+    return Links.parse(run("ip", "-d", "addr", "show"));
+  }
+
+  /** On which ports programs listen. */
+  HostListeners listeners() {
+    return HostListeners.parse(
+        run("sh", "-c", "cd /proc/net; cat tcp tcp6 udp udp6 2> /dev/null || true"));
+  }
+
+  /** Our table as nft lists it; null if there is none. */
+  @Nullable String table(Family family) {
+    try {
+      return run("nft", "-n", "list", "table", family.word, NatTable.NAME);
+    } catch (KernelException absent) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,198 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads and writes what is ours in the network namespaces of tasks. Blocks; not thread-safe. */
+final class TaskNamespaces {
+  private static final Logger log = LoggerFactory.getLogger(TaskNamespaces.class);
+
+  private final NamespaceTools host;
+
+  /** For tasks whose services have changed: the next change spares the start of a process. */
+  private final Map<String, NftChanges> sessions = new TreeMap<>();
+
+  private boolean movesFlows;
+
+  TaskNamespaces(NamespaceTools host) {
+    this.host = host;
+  }
+
+  /**
+   * Puts tables in the place of whatever the tasks have of ours.
+   *
+   * @param withFlows whether the kernel can do what {@link StaleFlows} needs
+   */
+  void replace(List<LocalTask> tasks, boolean withFlows) {
+    movesFlows = withFlows;
+    tasks.forEach(this::replace);
+  }
+
+  /** Turns one configuration, which is in force, into another. */
+  void change(KernelConfig before, KernelConfig after) {
+    connect(changeTables(before.tasks(), after.tasks()), after);
+  }
+
+  private NamespaceTools in(LocalTask task) {
+    return new NamespaceTools(task.namespace(), host.commands());
+  }
+
+  private void replace(LocalTask task) {
+    forget(task.id());
+    List<String> commands = createInTask(NatTable.ofTask(Family.V4, task.services()));
+    if (task.usesIpv6()) {
+      commands.addAll(createInTask(NatTable.ofTask(Family.V6, task.services())));
+    }
+    inTask(task, () -> in(task).nft(commands));
+  }
+
+  private List<String> createInTask(NatTable table) {
+    List<String> commands = table.create(false);
+    if (movesFlows) {
+      commands.addAll(StaleFlows.createInTask(table.family()));
+    }
+    return commands;
+  }
+
+  /** Changes nothing in the namespace of a task any more. */
+  void forget(String task) {
+    NftChanges open = sessions.remove(task);
+    if (open != null) {
+      open.close();
+    }
+  }
+
+  /** Returns those that are new. */
+  private List<LocalTask> changeTables(List<LocalTask> before, List<LocalTask> after) {
+    Map<String, LocalTask> old = new LinkedHashMap<>();
+    before.forEach(task -> old.put(task.id(), task));
+    Set<String> gone = new HashSet<>(old.keySet());
+    after.forEach(task -> gone.remove(task.id()));
+    gone.forEach(this::forget);
+    Map<List<VirtualService>, Map<List<VirtualService>, List<String>>> worked =
+        new IdentityHashMap<>();
+    List<LocalTask> added = new ArrayList<>();
+    for (LocalTask task : after) {
+      LocalTask known = old.get(task.id());
+      if (known == null || !known.namespace().equals(task.namespace())) {
+        replace(task);
+        added.add(task);
+      } else if (known.services() != task.services()) {
+        List<String> changes =
+            worked
+                .computeIfAbsent(known.services(), from -> new IdentityHashMap<>())
+                .computeIfAbsent(task.services(), to -> changes(known, task));
+        if (!changes.isEmpty()) {
+          inTask(
+              task,
+              () ->
+                  sessions
+                      .computeIfAbsent(task.id(), id -> host.commands().nft(task.namespace()))
+                      .apply(changes));
+        }
+      }
+    }
+    return added;
+  }
+
+  private List<String> changes(LocalTask before, LocalTask after) {
+    ListDifference<VirtualService> services =
+        ListDifference.of(before.services(), after.services());
+    List<String> changes = new ArrayList<>();
+    for (Family family : Family.values()) {
+      NatTable next = NatTable.ofTask(family, services.added());
+      NatTable old = NatTable.ofTask(family, services.gone());
+      if (family == Family.V6 && !next.isEmpty() && !before.usesIpv6()) {
+        changes.addAll(createInTask(next));
+      } else {
+        changes.addAll(old.changesTo(next));
+        changes.addAll(movesFlows ? StaleFlows.changesInTask(old, next) : List.of());
+      }
+    }
+    return changes;
+  }
+
+  /** A task may end at any time, and its namespace with it: then there is nothing to change. */
+  private void inTask(LocalTask task, Runnable change) {
+    if (!task.namespace().exists()) {
+      return;
+    }
+    try {
+      change.run();
+    } catch (KernelException e) {
+      if (task.namespace().exists()) {
+        throw e;
+      }
+      log.debug("Task {} is gone", task.id(), e);
+    }
+  }
+
+  /** Puts the interfaces of tasks on the bridges of their overlays, and sets their routes. */
+  void connect(List<LocalTask> tasks, KernelConfig config) {
+    if (tasks.isEmpty()) {
+      return;
+    }
+    Links ends = host.links();
+    for (LocalTask task : tasks) {
+      inTask(
+          task,
+          () -> {
+            Stray.find(ends, in(task).links(), task, config)
+                .forEach(stray -> host.ip(stray.cure()));
+            DefaultRoute.set(task, config.overlays(), host.commands());
+          });
+    }
+  }
+
+  /** The interfaces of tasks that are not on the bridges of their overlays as they should be. */
+  private List<Stray> strays(KernelConfig config) {
+    Links ends = host.links();
+    List<Stray> found = new ArrayList<>();
+    for (LocalTask task : config.tasks()) {
+      inTask(task, () -> found.addAll(Stray.find(ends, in(task).links(), task, config)));
+    }
+    return found;
+  }
+
+  private List<Difference> differences(LocalTask task) {
+    List<Difference> found = new ArrayList<>();
+    String place = "nftables of task " + task.id();
+    Differences.add(place, in(task), NatTable.ofTask(Family.V4, task.services()), found);
+    if (task.usesIpv6()) {
+      NatTable ipv6 = NatTable.ofTask(Family.V6, task.services());
+      Differences.add(place + " for IPv6", in(task), ipv6, found);
+    }
+    return found;
+  }
+
+  /** What differs from a configuration that is meant to be in force. */
+  List<Difference> differences(KernelConfig config) {
+    List<Difference> found = new ArrayList<>();
+    strays(config).forEach(stray -> found.add(stray.difference()));
+    for (LocalTask task : config.tasks()) {
+      List<Difference> ofTask = new ArrayList<>();
+      inTask(task, () -> ofTask.addAll(differences(task)));
+      if (task.namespace().exists()) { // else it has ended, perhaps while it was looked at
+        found.addAll(ofTask);
+      }
+    }
+    return found;
+  }
+
+  void close() {
+    sessions.values().forEach(NftChanges::close);
+    sessions.clear();
+  }
+}
