@@ -26,7 +26,11 @@ public record Relocation(String task, String from, String to, String why) {
   /** The move by which a task comes to its node; null if it did not move. */
   public static @Nullable Relocation to(State state, Task successor) {
     Takeover takeover = successor.takeover();
-    return takeover == null || !takeover.isMove()
+    boolean isBack = // as when the drain ended before another node was found
+        takeover != null
+            && takeover.from().equals(successor.nodeId())
+            && !successor.state().isBefore(TaskState.ASSIGNED);
+    return takeover == null || !takeover.isMove() || isBack
         ? null
         : new Relocation(
             state.nameOf(successor),

@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.event.Relocation;
 import io.swarm4j.model.DisconnectPolicy.ReplaceAfter;
 import io.swarm4j.model.DisconnectPolicy.Survivor;
 import io.swarm4j.model.MovePolicy;
@@ -110,6 +111,22 @@ class MovesTest {
     swarm.label(w2, Map.of("zone", "a"));
     swarm.pass(Duration.ofSeconds(5));
     assertThat(swarm.running(web)).extracting(Task::nodeId).containsExactly(w2);
+  }
+
+  @Test
+  void aTaskThatComesBackToItsOwnNodeIsNotSaidToHaveMoved() {
+    swarm.label(w1, Map.of("zone", "a", "swarm4j.drain.timeout", "1m"));
+    ServiceId web = create(inZoneA(web(1)));
+    swarm.availability(w1, Availability.DRAIN);
+    swarm.pass(Duration.ofMinutes(2));
+
+    swarm.availability(w1, Availability.ACTIVE);
+    swarm.pass(Duration.ofSeconds(5));
+
+    assertThat(swarm.running(web)).extracting(Task::nodeId).containsExactly(w1);
+    assertThat(swarm.slot(web, 1))
+        .hasSize(2)
+        .noneMatch(task -> Relocation.remark(swarm.view(), task).contains("moved"));
   }
 
   @Test
