@@ -13,6 +13,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,22 @@ class DrainTest {
     worker = nodes.start("w1");
 
     assertThat(isSoon(Availability.ACTIVE)).isTrue();
+  }
+
+  @Test
+  @Timeout(120)
+  void itDoesNotWaitForTasksThatOnlyItMayRun() {
+    swarm.services().create(TestNodes.idle("db", 2).withConstraint("node.hostname==w1"));
+    swarm.services().create(TestNodes.idle("web", 4));
+    swarm.services().await("db", LIMIT);
+    swarm.services().await("web", LIMIT);
+
+    worker.drain(Duration.ofHours(1));
+
+    assertThat(TestNodes.running(manager, "db")).isEqualTo(2);
+    assertThat(swarm.services().tasks("web"))
+        .filteredOn(Task::isDesiredAlive)
+        .allMatch(task -> manager.id().equals(task.nodeId()));
   }
 
   @Test

@@ -462,18 +462,25 @@ public final class Agent implements AutoCloseable {
     return session >= 0;
   }
 
-  /** Completes once no task runs here, or the time is over. Any thread. */
-  public CompletionStage<Void> idle(Duration limit) {
+  /**
+   * Completes once no task runs here, or the time is over. Any thread.
+   *
+   * @param staying the tasks that do not count
+   */
+  public CompletionStage<Void> idle(Duration limit, Set<TaskId> staying) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(() -> lookForTasks(loop.now().plus(limit), done));
+    loop.execute(() -> lookForTasks(loop.now().plus(limit), staying, done));
     return done;
   }
 
-  private void lookForTasks(Instant end, CompletableFuture<Void> done) {
-    if (runs.values().stream().allMatch(TaskRun::isOver) || !loop.now().isBefore(end)) {
+  private void lookForTasks(Instant end, Set<TaskId> staying, CompletableFuture<Void> done) {
+    boolean idle =
+        runs.entrySet().stream()
+            .allMatch(run -> run.getValue().isOver() || staying.contains(run.getKey()));
+    if (idle || !loop.now().isBefore(end)) {
       done.complete(null);
     } else {
-      loop.schedule(LOOK, () -> lookForTasks(end, done));
+      loop.schedule(LOOK, () -> lookForTasks(end, staying, done));
     }
   }
 

@@ -45,7 +45,8 @@ public final class LocalData {
   }
 
   /** The same if the next task may run nowhere else. */
-  static @Nullable NodeId onlyHome(State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
+  public static @Nullable NodeId onlyHome(
+      State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
     return isKept(spec)
             && MovePolicy.orDefault(spec.labels()).localData() == MovePolicy.LocalData.REQUIRES
         ? home(state, service, slot)

@@ -7,11 +7,17 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.node.NodeProtocol.DrainRequest;
 import io.swarm4j.node.NodeProtocol.Drained;
 import io.swarm4j.node.NodeProtocol.LeaveRequest;
+import io.swarm4j.orchestrator.LocalData;
+import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Nodes that leave, for good or for a while. */
@@ -50,13 +56,29 @@ final class Departures {
   static Drained drain(Transaction tx, NodeId id, DrainRequest request) {
     Node node = tx.node(id);
     if (node == null) {
-      return new Drained(false, false);
+      return new Drained(false, false, List.of());
     }
     NodeSpec spec = request.begin() ? drained(tx, node) : back(node.spec());
     if (!spec.equals(node.spec())) {
       tx.put(node.withSpec(spec));
     }
-    return new Drained(spec.availability() == Availability.DRAIN, isDrainedForItsStop(spec));
+    return new Drained(
+        spec.availability() == Availability.DRAIN,
+        isDrainedForItsStop(spec),
+        tx.tasksOn(id).stream().filter(task -> stays(tx, task)).map(Task::id).toList());
+  }
+
+  /** Nodes that are down or full count as places to go: they may be free within the drain. */
+  private static boolean stays(State state, Task task) {
+    Service service = state.service(task.serviceId());
+    if (service == null || !task.isDesiredAlive()) {
+      return false;
+    }
+    ServiceSpec spec = service.spec();
+    return LocalData.onlyHome(state, service.id(), spec, task.slot()) != null
+        || state.nodes().stream()
+            .filter(other -> !other.id().equals(task.nodeId()))
+            .noneMatch(spec.task().placement()::allows);
   }
 
   private static NodeSpec drained(Transaction tx, Node node) {

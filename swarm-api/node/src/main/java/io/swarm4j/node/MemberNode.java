@@ -44,6 +44,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -563,7 +564,7 @@ final class MemberNode implements AutoCloseable {
       directory.saveDrained(false);
     }
     if (drained.drained()) {
-      agent.idle(limit).toCompletableFuture().join();
+      agent.idle(limit, Set.copyOf(drained.staying())).toCompletableFuture().join();
     }
   }
 

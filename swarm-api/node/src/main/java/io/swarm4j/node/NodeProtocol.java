@@ -20,6 +20,7 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.store.LogEntry;
 import java.util.List;
 import java.util.Objects;
@@ -269,8 +270,13 @@ final class NodeProtocol {
    * Whether a node is drained.
    *
    * @param forItsStop whether that ends when the node is back
+   * @param staying its tasks that no other node could ever take
    */
-  record Drained(boolean drained, boolean forItsStop) {}
+  record Drained(boolean drained, boolean forItsStop, List<TaskId> staying) {
+    Drained {
+      staying = staying == null ? List.of() : List.copyOf(staying);
+    }
+  }
 
   /**
    * A container of the caller's engine is gone.
