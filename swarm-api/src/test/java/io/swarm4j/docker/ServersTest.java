@@ -145,6 +145,12 @@ class ServersTest {
       assertThat(docker.run("network", "ls", "--format", "{{.Name}}").ok().lines())
           .contains("back", "bridge", "ingress")
           .noneMatch(name -> name.startsWith("swarm4j-"));
+      docker.run("run", "-d", "--name", "late", BASE, "sleep", "1000").ok();
+      docker.run("network", "connect", "back", "late").ok();
+      assertThat(docker.run("exec", "late", "sh", "-c", call).ok()).startsWith("web-1");
+      docker.run("network", "disconnect", "back", "late").ok();
+      docker.run("network", "disconnect", "bridge", "late").ok(); // the engine's own
+      docker.run("rm", "-f", "late").ok();
       one.swarm().services().remove("web");
       assertThatThrownBy(() -> one.swarm().networks().remove("back"))
           .isInstanceOf(ConflictException.class)

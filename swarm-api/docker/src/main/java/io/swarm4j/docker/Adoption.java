@@ -27,7 +27,7 @@ final class Adoption {
 
   private final DockerRuntime runtime;
   private final Map<String, DockerContainer> adopted = new LinkedHashMap<>();
-  private final Map<String, GuestContainer> guests = new LinkedHashMap<>();
+  private final Map<TaskId, GuestContainer> guests = new LinkedHashMap<>();
   private final Map<String, CompletionStage<Void>> removals = new LinkedHashMap<>();
 
   Adoption(DockerRuntime runtime) {
@@ -40,7 +40,7 @@ final class Adoption {
     for (Container found : runtime.onEngine().all()) {
       GuestContainer guest = runtime.guest(found.getId(), found.getLabels());
       if (guest != null) {
-        guests.put(found.getId(), guest);
+        guests.put(guest.task(), guest);
         guest.look();
         continue;
       }
@@ -57,6 +57,13 @@ final class Adoption {
             found.getId(),
             runtime.removals().remove(found.getId(), task.orElse(null), name).tried());
       }
+    }
+    if (runtime.kernel() != null) {
+      new GuestEndpoints(runtime.engine())
+          .added()
+          .forEach(
+              (task, id) ->
+                  guests.computeIfAbsent(task, first -> runtime.addedGuest(id, task)).look());
     }
     runtime.files().deleteAllBut(kept);
     return this;

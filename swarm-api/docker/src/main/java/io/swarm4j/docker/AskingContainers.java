@@ -40,6 +40,11 @@ record AskingContainers(NodeId node, Supplier<View> states, KernelNode kernel) i
         : CompletableFuture.completedFuture(null);
   }
 
+  @Override
+  public @Nullable Outlook outlook(Holder asker) {
+    return asker.id() instanceof TaskId id ? kernel.outlook(id) : null;
+  }
+
   private static @Nullable Task task(View view, Holder asker) {
     return asker.id() instanceof TaskId id ? view.task(id) : null;
   }

@@ -94,7 +94,9 @@ public final class DockerRuntime implements Runtime {
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
-    this.watch = new EngineWatch(engine, owner, builder.signsOfLife, loop, work, new Followed());
+    // Containers that were connected to networks later have no labels of ours.
+    Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
+    this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
     this.patience = new PatientCalls(watch, builder.time.newChance());
     this.signals = insistent(builder);
     this.looks = insistent(builder);
@@ -173,7 +175,13 @@ public final class DockerRuntime implements Runtime {
       return null;
     }
     GuestContainer known = guests.get(task);
-    return known == null ? host(new GuestContainer(task, id, this)) : known;
+    return known == null ? host(new GuestContainer(task, id, false, this)) : known;
+  }
+
+  /** The task for a network that such a container was connected to later. */
+  GuestContainer addedGuest(String id, TaskId task) {
+    GuestContainer known = guests.get(task);
+    return known == null ? host(new GuestContainer(task, id, true, this)) : known;
   }
 
   // --- recovery ----------------------------------------------------------------------------------
@@ -211,6 +219,9 @@ public final class DockerRuntime implements Runtime {
         if (guest != null) {
           guest.heard(id, action);
         }
+        guests.values().stream()
+            .filter(each -> each.wasAddedTo(id))
+            .forEach(each -> each.heard(id, action));
         return;
       }
       switch (action) {
@@ -279,6 +290,11 @@ public final class DockerRuntime implements Runtime {
 
   ContainerNetworking networking() {
     return networking;
+  }
+
+  /** The same if it is the kernel's, which alone takes containers after their creation. */
+  @Nullable KernelNetworking kernel() {
+    return networking instanceof KernelNetworking kernel ? kernel : null;
   }
 
   @Nullable HealthCallback callback(String name) {

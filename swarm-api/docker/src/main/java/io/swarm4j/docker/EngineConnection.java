@@ -198,13 +198,21 @@ final class EngineConnection implements AutoCloseable {
    * @throws RuntimeException if there is no answer
    */
   Answer get(String path, Map<String, String> headers) {
-    Request request =
+    return ask(Request.builder().method(Request.Method.GET).putAllHeaders(headers), path);
+  }
+
+  /** The same for what it shall do. */
+  Answer post(String path, JsonNode body) {
+    return ask(
         Request.builder()
-            .method(Request.Method.GET)
-            .path("/" + version() + path)
-            .putAllHeaders(headers)
-            .build();
-    try (Response response = http.execute(request)) {
+            .method(Request.Method.POST)
+            .putHeader("Content-Type", "application/json")
+            .bodyBytes(body.toString().getBytes(UTF_8)),
+        path);
+  }
+
+  private Answer ask(Request.Builder request, String path) {
+    try (Response response = http.execute(request.path("/" + version() + path).build())) {
       return new Answer(response.getStatusCode(), JSON.readTree(response.getBody()));
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);

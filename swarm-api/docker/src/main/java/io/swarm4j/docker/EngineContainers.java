@@ -192,21 +192,6 @@ final class EngineContainers {
         .exec();
   }
 
-  /** Takes a container off the engine's networks that stand for those of the swarm. */
-  void leaveOverlays(String id) {
-    for (String network : inspect(id).getNetworkSettings().getNetworks().keySet()) {
-      if (network.startsWith(KernelDocker.NETWORK_PREFIX)) {
-        engine
-            .calls()
-            .disconnectFromNetworkCmd()
-            .withContainerId(id)
-            .withNetworkId(network)
-            .withForce(true)
-            .exec();
-      }
-    }
-  }
-
   void start(String id) {
     engine.calls().startContainerCmd(id).exec();
   }

@@ -29,7 +29,7 @@ final class EngineWatch implements AutoCloseable {
   private static final Duration OVERLAP = Duration.ofSeconds(2);
 
   private final EngineConnection engine;
-  private final String owner;
+  private final Map<String, String> labels;
   private final Duration signsOfLife;
   private final Loop loop;
   private final BlockingWork work;
@@ -58,17 +58,18 @@ final class EngineWatch implements AutoCloseable {
   /**
    * Of one engine.
    *
+   * @param labels what the containers have whose events are told
    * @param signsOfLife how often the engine is asked for one, and how long it may take to give it
    */
   EngineWatch(
       EngineConnection engine,
-      String owner,
+      Map<String, String> labels,
       Duration signsOfLife,
       Loop loop,
       BlockingWork work,
       Listener listener) {
     this.engine = engine;
-    this.owner = owner;
+    this.labels = labels;
     this.signsOfLife = signsOfLife;
     this.loop = loop;
     this.work = work;
@@ -126,7 +127,7 @@ final class EngineWatch implements AutoCloseable {
         .eventsCmd()
         .withEventTypeFilter(EventType.CONTAINER)
         .withEventFilter("start", "die", "health_status", "destroy")
-        .withLabelFilter(ContainerLabels.of(owner))
+        .withLabelFilter(labels)
         .withSince(Long.toString(since.getEpochSecond()))
         .exec(new Events());
   }

@@ -1,5 +1,8 @@
 package io.swarm4j.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
@@ -9,6 +12,8 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
+import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
+import io.swarm4j.docker.EngineConnection.Answer;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
@@ -19,6 +24,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -28,10 +34,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stands for a container of {@link Guests}: has its networks ready on the engine, and ends with it.
+ * A container has one for the networks that it was created with, and one for each that was added.
  * What runs there is its maker's, and is never ended from here.
  */
 final class GuestContainer implements Container {
   private static final Logger LOG = LoggerFactory.getLogger(GuestContainer.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   /** How long its maker may take to make it. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -41,6 +49,7 @@ final class GuestContainer implements Container {
   private final DockerRuntime runtime;
   private final CompletableFuture<Exit> exit = new CompletableFuture<>();
   private volatile @Nullable String id;
+  private volatile boolean added;
   private volatile @Nullable Attachments networks;
   private volatile @Nullable Ip address;
   private volatile Consumer<Ip> onAddress = news -> {};
@@ -51,8 +60,13 @@ final class GuestContainer implements Container {
     this.runtime = runtime;
   }
 
-  /** One that was found on the engine. */
-  GuestContainer(TaskId task, String id, DockerRuntime runtime) {
+  /**
+   * One that was found on the engine.
+   *
+   * @param added whether the container was connected to the task's network after its creation
+   */
+  GuestContainer(TaskId task, String id, boolean added, DockerRuntime runtime) {
+    this.added = added;
     this.task = task;
     this.context = null;
     this.id = id;
@@ -102,6 +116,10 @@ final class GuestContainer implements Container {
     exit.complete(new Exit(0, false, why));
   }
 
+  boolean wasAddedTo(String container) {
+    return added && container.equals(id);
+  }
+
   /** The engine tells of the container. */
   void heard(String container, String action) {
     id = container;
@@ -115,19 +133,9 @@ final class GuestContainer implements Container {
   /** Lets it reach services by their addresses if it runs, and ends with it if it is gone. */
   void look() {
     String present = id;
-    if (present == null) {
-      return;
-    }
     try {
-      var found = runtime.onEngine().inspect(present);
-      Integer pid = found.getState().getPid();
-      runtime
-          .networking()
-          .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
-      Ip now = runtime.onEngine().address(found);
-      if (now != null) {
-        address = now;
-        onAddress.accept(now);
+      if (present != null) {
+        follow(present);
       }
     } catch (RuntimeException failure) {
       if (EngineFailures.isNotFound(failure)) {
@@ -136,6 +144,32 @@ final class GuestContainer implements Container {
         LOG.debug("container={} is looked at again with the next event", present, failure);
       }
     }
+  }
+
+  /** What it gives completes once the data plane has followed, too. */
+  private synchronized CompletionStage<Void> follow(String container) {
+    InspectContainerResponse found = runtime.onEngine().inspect(container);
+    int pid = Objects.requireNonNullElse(found.getState().getPid(), 0);
+    Set<String> own = own(found);
+    KernelNetworking kernel = runtime.kernel();
+    if (!added || kernel == null) {
+      runtime.networking().adopted(task, pid, own);
+      Ip now = runtime.onEngine().address(found);
+      if (now != null) {
+        address = now;
+        onAddress.accept(now);
+      }
+    } else if (own.isEmpty() || exit.isDone()) {
+      end("its container has left the network");
+    } else {
+      String[] servers = Objects.requireNonNullElse(found.getHostConfig().getDns(), new String[0]);
+      return kernel.joined(task, pid, own, List.of(servers));
+    }
+    return CompletableFuture.completedFuture(null);
+  }
+
+  private Set<String> own(InspectContainerResponse container) {
+    return GuestEndpoints.networks(container, added ? task : null);
   }
 
   @Override
@@ -164,16 +198,20 @@ final class GuestContainer implements Container {
 
   /** A container that outlives its place must not keep addresses that others will get. */
   private void leaveOverlays() {
-    String present = id;
     try {
-      if (present != null) {
-        runtime.onEngine().leaveOverlays(present);
-      }
+      leave();
     } catch (RuntimeException failure) {
       if (!EngineFailures.isNotFound(failure)) {
-        LOG.warn(
-            "container={} has lost its place on the swarm's networks; remove it", present, failure);
+        LOG.warn("container={} has lost its place on the swarm's networks; remove it", id, failure);
       }
+    }
+  }
+
+  private synchronized void leave() {
+    String present = id;
+    if (present != null) {
+      new GuestEndpoints(runtime.engine())
+          .disconnect(present, own(runtime.onEngine().inspect(present)));
     }
   }
 
@@ -188,21 +226,74 @@ final class GuestContainer implements Container {
     return () -> {};
   }
 
-  /** Reads a request for the container, and writes it as the engine understands it. */
+  /** Carries out one of the commands that {@link Guests} names. */
   @Override
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
-    return Interaction.of(runtime.work().call(() -> translate(streams)), () -> {});
+    return Interaction.of(runtime.work().call(() -> run(spec.command(), streams)), () -> {});
   }
 
-  private int translate(ExecStreams streams) throws IOException {
-    TaskContext wanted = context;
+  private int run(List<String> command, ExecStreams streams) throws IOException {
+    byte[] request = streams.stdin().readAllBytes();
+    byte[] answer =
+        switch (command.get(0)) {
+          case Guests.CONNECT -> told(connect(command.get(1), JSON.readTree(request)));
+          case Guests.DISCONNECT -> told(disconnect());
+          default ->
+              new GuestRequest(request)
+                  .on(prepared(), Objects.requireNonNull(context), runtime.labels(this));
+        };
+    streams.stdout().write(answer);
+    return 0;
+  }
+
+  private Attachments prepared() {
     Attachments present = networks;
-    if (wanted == null || present == null) {
+    if (present == null || id != null) {
       throw failure("its container is there already: ask the node's engine");
     }
-    byte[] request = streams.stdin().readAllBytes();
-    streams.stdout().write(new GuestRequest(request).on(present, wanted, runtime.labels(this)));
-    return 0;
+    return present;
+  }
+
+  private synchronized Answer connect(String container, JsonNode asked) {
+    List<NetworkEndpoint> places = prepared().endpoints();
+    if (runtime.kernel() == null || places.isEmpty()) {
+      return refusal(
+          501,
+          "without the kernel's data plane, containers join networks of the swarm only when they"
+              + " are created: docker run --network NETWORK");
+    }
+    added = true;
+    id = container;
+    Answer answer =
+        new GuestEndpoints(runtime.engine()).connect(container, places.get(0), asked, task);
+    if (answer.status() == 200) {
+      KernelNetworking.await(follow(container), "the addresses of services");
+    }
+    return answer;
+  }
+
+  /** The container's names go their old way again before the network is taken from it. */
+  private synchronized Answer disconnect() {
+    try {
+      Objects.requireNonNull(runtime.kernel()).leaving(task);
+      leave();
+    } catch (RuntimeException failure) {
+      look();
+      return refusal(500, EngineFailures.text(failure));
+    }
+    end("");
+    return new Answer(200, JSON.createObjectNode());
+  }
+
+  private static Answer refusal(int status, String message) {
+    return new Answer(status, JSON.createObjectNode().put("message", message));
+  }
+
+  private static byte[] told(Answer answer) throws IOException {
+    return JSON.writeValueAsBytes(
+        JSON.createObjectNode()
+            .put("status", answer.status())
+            .put("message", answer.json().path("message").asText()));
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.model.Attachment;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import java.io.IOException;
 import java.util.List;
@@ -74,8 +75,13 @@ final class GuestRequest {
         .anyMatch(each -> each.address().equals(endpoint.address()));
   }
 
-  private static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
+  /** What a client has asked of a place on a network, with the addresses of the swarm. */
+  static ObjectNode in(NetworkEndpoint endpoint, JsonNode asked) {
     ObjectNode config = asked instanceof ObjectNode given ? given : JSON.createObjectNode();
+    if (config.path("DriverOpts") instanceof ObjectNode options) {
+      options.remove(GuestServices.LABEL); // copied from another container
+    }
+    config.remove(List.of("NetworkID", "EndpointID")); // by which the engine would look for it
     ObjectNode addresses = config.putObject("IPAMConfig");
     addresses.put("IPv4Address", endpoint.address().toString());
     if (endpoint.ipv6() != null) {

@@ -130,6 +130,26 @@ final class KernelNetworking implements ContainerNetworking {
     }
   }
 
+  /**
+   * In place of {@link #adopted} for the task of a container that was connected to its network
+   * later.
+   *
+   * @return completes once the container finds services there, if it runs
+   */
+  synchronized CompletionStage<Void> joined(
+      TaskId task, long pid, Set<String> names, List<String> nameServers) {
+    used.put(task, new TreeSet<>(names));
+    return pid == 0
+        ? CompletableFuture.completedFuture(null)
+        : node.thenCompose(
+            present -> present.joined(task, NetworkNamespace.ofProcess(pid), nameServers));
+  }
+
+  /** Comes before a container that may go on running loses the networks of a task. Blocks. */
+  void leaving(TaskId task) {
+    await(node.thenCompose(present -> present.left(task)), "the way out of its networks");
+  }
+
   @Override
   public synchronized void detach(TaskId task) {
     node.thenAccept(present -> present.ended(task));
@@ -142,7 +162,7 @@ final class KernelNetworking implements ContainerNetworking {
     return new TaskFailure(new Reason.StartFailed(detail), detail);
   }
 
-  private static <T> T await(CompletionStage<T> stage, String what) {
+  static <T> T await(CompletionStage<T> stage, String what) {
     try {
       return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException failed) {

@@ -29,12 +29,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Containers that a client of a node's engine makes by itself, and wants on networks of the swarm.
  * In the swarm's state a service stands for each, whose task holds its addresses for as long as the
- * container is there. A command in that task, whatever its name, turns a request for the container
- * into one that the node's engine understands.
+ * container is there, and a further one for each network that it is connected to later. A command
+ * in that task turns a request for the container into one that the node's engine understands,
+ * unless it is {@link #CONNECT} or {@link #DISCONNECT}.
  *
  * <p>Nodes send each other the records of this class, which therefore only grow at their ends.
  */
 public final class Guests {
+  /**
+   * Puts the container that its argument names on the task's network, with the settings that it
+   * reads. It writes the {@code status} and the {@code message} of the engine as JSON.
+   */
+  public static final String CONNECT = "connect";
+
+  /** Takes that container off the network again and ends the task; writes the same. */
+  public static final String DISCONNECT = "disconnect";
+
   private Guests() {}
 
   /**

@@ -102,7 +102,9 @@ public final class EngineApi implements AutoCloseable {
     new ImageRoutes(access, volumes).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
     if (access.engine() != null) {
-      new GuestRoutes(access, access.engine(), guests).addTo(routes);
+      GuestPlaces places = new GuestPlaces(access, guests);
+      new GuestRoutes(access, access.engine(), places).addTo(routes);
+      new ConnectRoutes(access, access.engine(), places).addTo(routes);
     }
     return routes;
   }

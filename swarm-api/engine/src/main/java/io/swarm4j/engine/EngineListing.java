@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 final class EngineListing {
   static final String IS_TASK = "is-task";
 
-  private static final String TASK_LABEL = "com.docker.swarm.task.id";
+  static final String TASK_LABEL = "com.docker.swarm.task.id";
 
   private EngineListing() {}
 

@@ -49,15 +49,6 @@ final class EngineOnly {
     } else if (path.get(0).equals("containers") && NEW.contains(path.get(path.size() - 1))) {
       remedy = "run it as a service of the swarm: docker service create";
     }
-    if (hasEngine && path.get(0).equals("networks")) {
-      return new ApiException(
-          501,
-          path.get(path.size() - 1).equals("disconnect")
-              ? "containers leave networks of the swarm only when they are removed: docker rm, or"
-                  + " for tasks docker service update --network-rm NETWORK"
-              : "containers join networks of the swarm only when they are created: docker run"
-                  + " --network NETWORK");
-    }
     String why =
         hasEngine
             ? "only the Docker Engine of the container's own node does that"

@@ -100,6 +100,7 @@ final class EngineOutlet implements Outlet {
       return false;
     }
     return path.equals(GuestRoutes.CREATE)
+        || (path.get(0).equals("networks") && ConnectRoutes.isOne(path))
         || (path.get(0).equals("networks")
             && request.method().equals("GET")
             && (path.size() == 1

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.store.View;
@@ -64,6 +65,9 @@ final class NetworkNames {
       if (container.at("/NetworkSettings/Networks") instanceof ObjectNode places) {
         JsonNode place = places.remove(engines);
         if (place instanceof ObjectNode known) {
+          if (known.path("DriverOpts") instanceof ObjectNode options) {
+            options.remove(GuestServices.LABEL);
+          }
           places.set(network.name(), known.put("NetworkID", network.id().toString()));
         }
       }

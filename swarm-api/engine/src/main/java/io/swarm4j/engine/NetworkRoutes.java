@@ -41,9 +41,11 @@ final class NetworkRoutes {
         .later("GET", "/networks", this::list)
         .later("POST", "/networks/create", this::create)
         .later("POST", "/networks/prune", this::prune)
-        .post("/networks/{id}/disconnect", this::disconnect)
         .get("/networks/{id}", this::inspect)
         .later("DELETE", "/networks/{id}", this::remove);
+    if (access.engine() == null) {
+      routes.post("/networks/{id}/disconnect", this::disconnect);
+    }
   }
 
   /** The swarm's, and those of the node's engine. */
@@ -159,22 +161,24 @@ final class NetworkRoutes {
         .thenApply(removed -> Answers.noContent());
   }
 
-  /** Clients empty a network before they remove it; a task that is told to end leaves by itself. */
   private Response disconnect(Call call) {
-    String reference = call.body().text("Container", "");
-    TaskContainers containers = TaskContainers.of(access);
-    boolean leaves =
-        containers.here().stream()
-            .filter(task -> !task.isDesiredAlive())
-            .anyMatch(
-                task ->
-                    reference.equals(containers.name(task))
-                        || reference.equals(TaskContainers.id(task)));
-    if (!leaves) {
-      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access.engine() != null));
+    if (!leavesByItself(call, access)) {
+      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), false));
     }
     find(access.member(), call.variable("id")); // or says that there is none
     return Answers.done();
+  }
+
+  /** Clients empty a network before they remove it; a task that is told to end leaves by itself. */
+  static boolean leavesByItself(Call call, Access access) {
+    String reference = call.body().text("Container", "");
+    TaskContainers containers = TaskContainers.of(access);
+    return containers.here().stream()
+        .filter(task -> !task.isDesiredAlive())
+        .anyMatch(
+            task ->
+                reference.equals(containers.name(task))
+                    || reference.equals(TaskContainers.id(task)));
   }
 
   private static Network find(Swarm swarm, String reference) {

@@ -2,6 +2,8 @@ package io.swarm4j.network.dns;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.network.dns.Askers.Outlook;
+import io.swarm4j.network.dns.Responder.Fallback;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -54,18 +56,6 @@ final class Exchange {
     networks = others;
   }
 
-  UdpForwarder udpForwarder() {
-    return udpForwarder;
-  }
-
-  TcpForwarder tcpForwarder() {
-    return tcpForwarder;
-  }
-
-  int questionEnd() {
-    return responder.questionEnd();
-  }
-
   /**
    * Keeps a query until its asker is ready for the answer.
    *
@@ -96,11 +86,43 @@ final class Exchange {
       ByteBuffer query, InetSocketAddress asker, boolean datagram, ByteBuffer reply) {
     queries.increment();
     AddressHolders.Holder holder = holders.holderOf(Ip.of(asker.getAddress()));
-    return responder.respond(
-        query,
-        holder == null ? networks : holder.networks(),
-        () -> holder != null && askers != null && askers.hasOwnServers(holder),
-        datagram,
-        reply);
+    if (holder == null) {
+      return responder.respond(query, networks, () -> Fallback.UPSTREAMS, datagram, reply);
+    }
+    Outlook outlook = outlook(holder);
+    List<NetworkId> seen = outlook == null ? holder.networks() : outlook.networks();
+    return responder.respond(query, seen, () -> fallback(holder), datagram, reply);
+  }
+
+  private @Nullable Outlook outlook(AddressHolders.@Nullable Holder holder) {
+    return holder == null || askers == null ? null : askers.outlook(holder);
+  }
+
+  private Fallback fallback(AddressHolders.Holder holder) {
+    if (resolver(holder) != null) {
+      return Fallback.OWN_RESOLVER;
+    }
+    return askers != null && askers.hasOwnServers(holder)
+        ? Fallback.OWN_SERVERS
+        : Fallback.UPSTREAMS;
+  }
+
+  private @Nullable InetSocketAddress resolver(AddressHolders.@Nullable Holder holder) {
+    Outlook outlook = outlook(holder);
+    return outlook == null ? null : outlook.resolver();
+  }
+
+  /**
+   * Passes on the query that {@link #respond} has just found to be for others.
+   *
+   * @param whenDone gets the reply, which tells of a failure where there is none
+   */
+  void forward(byte[] query, InetSocketAddress asker, boolean datagram, Consumer<byte[]> whenDone) {
+    InetSocketAddress resolver = resolver(holders.holderOf(Ip.of(asker.getAddress())));
+    if (datagram) {
+      udpForwarder.ask(query, responder.questionEnd(), asker.getAddress(), resolver, whenDone);
+    } else {
+      tcpForwarder.ask(query, responder.questionEnd(), resolver, whenDone);
+    }
   }
 }

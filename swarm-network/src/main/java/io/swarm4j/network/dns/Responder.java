@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,16 @@ final class Responder {
     FORWARD,
     /** There is nothing to reply to. */
     NONE
+  }
+
+  /** Who answers an asker's questions for names that are none of the swarm's. */
+  enum Fallback {
+    /** The servers of the host, if the asker may reach the world outside. */
+    UPSTREAMS,
+    /** Servers to which the asker turns when this one refuses. */
+    OWN_SERVERS,
+    /** A resolver of the asker, which this one stands before. */
+    OWN_RESOLVER
   }
 
   /** The largest datagram that gets through everywhere, and what we tell others to send us. */
@@ -51,14 +62,14 @@ final class Responder {
    *
    * @param message the query, from position 0 to its limit; left as it is
    * @param networks what the asker may see
-   * @param ownServers whether the asker turns to other servers when this one refuses
+   * @param fallback asked only for a name that is none of the swarm's
    * @param datagram whether the reply goes into one
    * @param reply where to write; from position 0 to its limit afterwards
    */
   Outcome respond(
       ByteBuffer message,
       List<NetworkId> networks,
-      BooleanSupplier ownServers,
+      Supplier<Fallback> fallback,
       boolean datagram,
       ByteBuffer reply) {
     DnsQuery.Verdict verdict = query.read(message);
@@ -67,7 +78,7 @@ final class Responder {
         return Outcome.NONE;
       case QUESTION:
         return answer(
-            message, networks, ownServers, datagram ? datagramLimit() : LARGEST_MESSAGE, reply);
+            message, networks, fallback, datagram ? datagramLimit() : LARGEST_MESSAGE, reply);
       case MALFORMED:
         writeError(Wire.FORMAT_ERROR, message, reply);
         return Outcome.REPLY;
@@ -89,15 +100,19 @@ final class Responder {
   private Outcome answer(
       ByteBuffer message,
       List<NetworkId> networks,
-      BooleanSupplier ownServers,
+      Supplier<Fallback> fallback,
       int limit,
       ByteBuffer reply) {
     Answer answer = find(networks);
     if (answer != null) {
       write(answer, message, limit, reply);
-    } else if (ownServers.getAsBoolean()) {
+      return Outcome.REPLY;
+    }
+    Fallback next = fallback.get();
+    if (next == Fallback.OWN_SERVERS) {
       writeError(Wire.REFUSED, message, reply);
-    } else if (forwards.getAsBoolean() && !zone.areInternal(networks)) {
+    } else if (next == Fallback.OWN_RESOLVER
+        || (forwards.getAsBoolean() && !zone.areInternal(networks))) {
       return Outcome.FORWARD;
     } else {
       write(Answer.nothing(Wire.NAME_ERROR, 0), message, limit, reply);

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Asks upstream servers over a connection for each query. Confined to one loop. */
 final class TcpForwarder {
@@ -32,14 +33,18 @@ final class TcpForwarder {
   }
 
   /** See {@link UdpForwarder#ask}. */
-  void ask(byte[] query, int questionEnd, Consumer<byte[]> whenDone) {
+  void ask(
+      byte[] query,
+      int questionEnd,
+      @Nullable InetSocketAddress resolver,
+      Consumer<byte[]> whenDone) {
     if (underWay >= MOST_UNDER_WAY) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
     underWay++;
     ask(
-        upstreams.now(),
+        upstreams.or(resolver),
         query,
         new byte[0],
         reply -> {

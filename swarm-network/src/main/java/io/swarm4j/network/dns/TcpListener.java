@@ -86,15 +86,14 @@ final class TcpListener {
         send(context, message);
       } else if (outcome == Outcome.FORWARD) {
         underWay++;
-        exchange
-            .tcpForwarder()
-            .ask(
-                query,
-                exchange.questionEnd(),
-                message -> {
-                  underWay--;
-                  send(context, message);
-                });
+        exchange.forward(
+            query,
+            asker,
+            false,
+            message -> {
+              underWay--;
+              send(context, message);
+            });
         throttle(context.channel());
       } else {
         context.close();

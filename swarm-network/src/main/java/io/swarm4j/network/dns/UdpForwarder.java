@@ -55,14 +55,20 @@ final class UdpForwarder implements AutoCloseable {
     final int questionEnd;
     private final Object asker;
     private final Consumer<byte[]> whenDone;
-    private final List<InetSocketAddress> servers = upstreams.now();
+    private final List<InetSocketAddress> servers;
     private int upstream;
     private byte @Nullable [] declined;
     private long deadline;
     private boolean done;
 
-    private Pending(byte[] query, int questionEnd, Object asker, Consumer<byte[]> whenDone) {
+    private Pending(
+        byte[] query,
+        int questionEnd,
+        Object asker,
+        List<InetSocketAddress> servers,
+        Consumer<byte[]> whenDone) {
       this.query = query;
+      this.servers = servers;
       this.questionEnd = questionEnd;
       this.asker = asker;
       this.whenDone = whenDone;
@@ -102,16 +108,22 @@ final class UdpForwarder implements AutoCloseable {
    *
    * @param questionEnd length of the query's header and question
    * @param asker who must not take all there is
+   * @param resolver who is asked in place of the upstream servers; null for these
    * @param whenDone gets the reply, which tells of a failure where there is none
    */
-  void ask(byte[] query, int questionEnd, Object asker, Consumer<byte[]> whenDone) {
+  void ask(
+      byte[] query,
+      int questionEnd,
+      Object asker,
+      @Nullable InetSocketAddress resolver,
+      Consumer<byte[]> whenDone) {
     if (underWay >= MOST_UNDER_WAY || byAsker.getOrDefault(asker, 0) >= MOST_FOR_ONE_ASKER) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
     underWay++;
     byAsker.merge(asker, 1, Integer::sum);
-    send(new Pending(query, questionEnd, asker, whenDone));
+    send(new Pending(query, questionEnd, asker, upstreams.or(resolver), whenDone));
   }
 
   /** How many queries wait for a reply. */

@@ -104,13 +104,7 @@ final class UdpSocket extends LoopSocket {
     } else if (outcome == Outcome.FORWARD) {
       byte[] copy = new byte[message.limit()];
       message.get(0, copy);
-      exchange
-          .udpForwarder()
-          .ask(
-              copy,
-              exchange.questionEnd(),
-              asker.getAddress(),
-              late -> send(ByteBuffer.wrap(late), asker));
+      exchange.forward(copy, asker, true, late -> send(ByteBuffer.wrap(late), asker));
     }
   }
 

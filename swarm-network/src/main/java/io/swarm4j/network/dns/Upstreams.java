@@ -33,6 +33,11 @@ final class Upstreams {
     return known;
   }
 
+  /** Them, or else the resolver of an asker that has one. */
+  List<InetSocketAddress> or(@Nullable InetSocketAddress resolver) {
+    return resolver == null ? now() : List.of(resolver);
+  }
+
   /** Whether a server passes a question on, which another one may answer. */
   static boolean declines(byte[] reply) {
     int code = reply[3] & Wire.RESULT;

@@ -57,7 +57,13 @@ class ResponderTest {
 
   private Dig.Reply ask(byte[] query, boolean datagram, Network... from) {
     List<io.swarm4j.model.NetworkId> networks = List.of(from).stream().map(Network::id).toList();
-    assertThat(responder.respond(ByteBuffer.wrap(query), networks, () -> false, datagram, buffer))
+    assertThat(
+            responder.respond(
+                ByteBuffer.wrap(query),
+                networks,
+                () -> Responder.Fallback.UPSTREAMS,
+                datagram,
+                buffer))
         .isEqualTo(Outcome.REPLY);
     byte[] reply = new byte[buffer.limit()];
     buffer.get(0, reply);
@@ -218,7 +224,11 @@ class ResponderTest {
 
   private Outcome outcome(byte[] query) {
     return responder.respond(
-        ByteBuffer.wrap(query), List.of(backend.id()), () -> false, true, buffer);
+        ByteBuffer.wrap(query),
+        List.of(backend.id()),
+        () -> Responder.Fallback.UPSTREAMS,
+        true,
+        buffer);
   }
 
   @FuzzTest

@@ -209,12 +209,26 @@ public record KernelConfig(
    * @param services the services on its networks
    * @param gateway this node on the network by which published ports lead to the task; null if its
    *     default route is to stay as it is
+   * @param detour how its questions for names reach the node; null if they do by themselves
    */
   public record LocalTask(
-      String id, NetworkNamespace namespace, List<VirtualService> services, @Nullable Ip gateway) {
+      String id,
+      NetworkNamespace namespace,
+      List<VirtualService> services,
+      @Nullable Ip gateway,
+      @Nullable NameDetour detour) {
     /** Copies the list. */
     public LocalTask {
       services = List.copyOf(services);
+    }
+
+    /** One that asks the node for names by itself. */
+    public LocalTask(
+        String id,
+        NetworkNamespace namespace,
+        List<VirtualService> services,
+        @Nullable Ip gateway) {
+      this(id, namespace, services, gateway, null);
     }
 
     /** One that keeps its default route. */

@@ -12,6 +12,8 @@ import io.swarm4j.network.dataplane.AppliedRevision;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.dataplane.kernel.KernelPlanner.Latecomer;
+import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -56,6 +59,7 @@ public final class KernelNode {
   private View view;
   private List<Overlay> overlays = List.of();
   private volatile Set<MissingInterface> missing = Set.of();
+  private volatile Map<TaskId, Outlook> outlooks = Map.of();
   private long generation;
   private boolean dirty = true;
   private @Nullable KernelConfig applying;
@@ -137,6 +141,7 @@ public final class KernelNode {
     dirty = false;
     KernelConfig config = intended.config(view, namespaces);
     missing = intended.missing();
+    outlooks = intended.outlooks();
     applying = config;
     long asOf = generation;
     plane
@@ -299,17 +304,59 @@ public final class KernelNode {
     return connected.await(task);
   }
 
+  /**
+   * In place of {@link #started} for the task of a container that was connected to its network
+   * later, and may have others.
+   *
+   * @param nameServers to which the container's engine forwards; none for those of the host
+   * @return completes once it finds services by their names, too
+   */
+  public CompletionStage<Void> joined(
+      TaskId task, NetworkNamespace namespace, List<String> nameServers) {
+    CompletionStage<Optional<EngineResolver>> resolver = plane.resolverIn(namespace);
+    return started(task, namespace)
+        .thenCompose(done -> resolver)
+        .thenComposeAsync(
+            found -> {
+              if (namespace.equals(namespaces.get(task))) {
+                intended.know(
+                    task, found.map(each -> new Latecomer(nameServers, each)).orElse(null));
+              }
+              return touch();
+            },
+            loop);
+  }
+
+  /** What the container of a task sees beside that one's networks; null if nothing. */
+  public @Nullable Outlook outlook(TaskId task) {
+    return outlooks.get(task);
+  }
+
   /** A task's network namespace is gone, or will never be. */
   public void ended(TaskId task) {
+    left(task);
+  }
+
+  /**
+   * A task has left its network namespace, which may stay.
+   *
+   * @return completes once nothing there is meant for the task any more
+   */
+  public CompletionStage<Void> left(TaskId task) {
     plane.forget(task.toString());
-    loop.execute(
-        () -> {
-          namespaces.remove(task);
-          connected.remove(task);
-          waiting.removeIf(ready -> ready.task().id().equals(task) && ready.done().cancel(false));
-          dirty = true;
-          apply();
-        });
+    return CompletableFuture.supplyAsync(() -> leave(task), loop).thenCompose(done -> done);
+  }
+
+  private CompletionStage<Void> leave(TaskId task) {
+    NetworkNamespace namespace = namespaces.remove(task);
+    connected.remove(task);
+    intended.know(task, null);
+    waiting.removeIf(ready -> ready.task().id().equals(task) && ready.done().cancel(false));
+    if (namespace == null || namespaces.containsValue(namespace)) {
+      return touch();
+    }
+    CompletionStage<Void> vacated = plane.vacate(namespace);
+    return touch().thenCompose(done -> vacated);
   }
 
   private CompletionStage<Void> touch() {

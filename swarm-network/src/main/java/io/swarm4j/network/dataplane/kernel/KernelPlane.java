@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -160,6 +161,20 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
+  /** Takes what is ours out of a namespace in which no task is any more, if it is still there. */
+  CompletionStage<Void> vacate(NetworkNamespace namespace) {
+    return onLoop(
+        () -> {
+          kernel.tasks().vacate(namespace);
+          return null;
+        });
+  }
+
+  /** The name server of its engine in a container; empty if it has none. */
+  CompletionStage<Optional<EngineResolver>> resolverIn(NetworkNamespace namespace) {
+    return onLoop(() -> kernel.tasks().resolverIn(namespace));
+  }
+
   /**
    * The longest packet, in bytes, that overlays carry as one: what the network between the nodes
    * does, less what it takes to wrap it.
@@ -177,6 +192,11 @@ public final class KernelPlane implements AutoCloseable {
   public CompletionStage<Void> remove() {
     return onLoop(
         () -> {
+          if (inForce != null) {
+            inForce.tasks().stream()
+                .filter(task -> task.detour() != null) // which would lead nowhere
+                .forEach(task -> kernel.tasks().vacate(task.namespace()));
+          }
           kernel.remove();
           inForce = null;
           certain = false;

@@ -1,5 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
+import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
@@ -11,12 +12,16 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +31,15 @@ import org.jspecify.annotations.Nullable;
 final class KernelPlanner {
   private final ServiceShares shares;
   private final Overlays overlays;
+  private final Map<TaskId, Latecomer> latecomers = new HashMap<>();
+  private Map<TaskId, Outlook> outlooks = Map.of();
+
+  /**
+   * A container that was connected to the network of a task after its creation.
+   *
+   * @param nameServers to which its engine forwards; none for those of the host
+   */
+  record Latecomer(List<String> nameServers, EngineResolver resolver) {}
 
   /** Knows of services alone until {@link #reset}. */
   KernelPlanner(NodeId node, State state) {
@@ -87,29 +101,93 @@ final class KernelPlanner {
         state.cluster().spec().dataPathPort());
   }
 
+  /** Notes whose task it is; null for nobody's any more. */
+  void know(TaskId task, @Nullable Latecomer container) {
+    latecomers.compute(task, (id, before) -> container);
+  }
+
+  /** What the tasks of latecomers see, by the last {@link #config}. */
+  Map<TaskId, Outlook> outlooks() {
+    return outlooks;
+  }
+
   /** Published ports that are not open since there is no such interface. */
   Set<MissingInterface> missing() {
     return shares.missing();
   }
 
-  /** Tasks of the same networks share one list, so that its changes are worked out once. */
+  /** A container has a further task for each network that it was connected to later. */
   private List<LocalTask> tasks(State state, Map<TaskId, NetworkNamespace> namespaces) {
-    List<LocalTask> tasks = new ArrayList<>();
+    Map<NetworkNamespace, List<Task>> containers = new LinkedHashMap<>();
     namespaces.forEach(
         (id, namespace) -> {
           Task task = state.task(id);
           if (task != null) {
-            Set<NetworkId> networks = new TreeSet<>();
-            task.attachments().forEach(attachment -> networks.add(attachment.network()));
-            tasks.add(
-                new LocalTask(
-                    id.toString(),
-                    namespace,
-                    shares.virtual(networks),
-                    networks.size() > 1 ? gateway(state, task) : null));
+            containers.computeIfAbsent(namespace, first -> new ArrayList<>(1)).add(task);
           }
         });
-    return tasks;
+    List<LocalTask> local = new ArrayList<>();
+    Map<TaskId, Outlook> seen = new HashMap<>();
+    containers.forEach(
+        (namespace, tasks) -> {
+          LocalTask container = container(state, namespace, tasks);
+          local.add(container);
+          NameDetour detour = container.detour();
+          if (detour != null || tasks.size() > 1) {
+            Outlook outlook =
+                new Outlook(networks(tasks), detour == null ? null : detour.wayBack());
+            tasks.forEach(task -> seen.put(task.id(), outlook));
+          }
+        });
+    outlooks = Map.copyOf(seen);
+    return local;
+  }
+
+  /** Tasks of the same networks share one list, so that its changes are worked out once. */
+  private LocalTask container(State state, NetworkNamespace namespace, List<Task> tasks) {
+    StringJoiner id = new StringJoiner("+");
+    Ip gateway = null;
+    NameDetour detour = null;
+    for (Task task : tasks) {
+      id.add(task.id().toString());
+      if (networks(List.of(task)).size() > 1) {
+        gateway = gateway(state, task);
+      }
+      if (detour == null) {
+        detour = detour(state, task);
+      }
+    }
+    return new LocalTask(
+        id.toString(), namespace, shares.virtual(new TreeSet<>(networks(tasks))), gateway, detour);
+  }
+
+  private static List<NetworkId> networks(List<Task> tasks) {
+    return tasks.stream()
+        .flatMap(task -> task.attachments().stream())
+        .map(Attachment::network)
+        .distinct()
+        .toList();
+  }
+
+  /** None for a container whose engine forwards to this node in any case. */
+  private @Nullable NameDetour detour(State state, Task task) {
+    Latecomer container = latecomers.get(task.id());
+    if (container == null) {
+      return null;
+    }
+    List<Overlay> present = overlays.all(state);
+    if (present.stream()
+        .anyMatch(each -> container.nameServers().contains(each.address().toString()))) {
+      return null;
+    }
+    for (Attachment attachment : task.attachments()) {
+      for (Overlay overlay : present) {
+        if (overlay.subnet().contains(attachment.address())) {
+          return new NameDetour(overlay.address(), attachment.address(), container.resolver());
+        }
+      }
+    }
+    return null;
   }
 
   /** Published ports lead to a task on the ingress network, or else on its first. */

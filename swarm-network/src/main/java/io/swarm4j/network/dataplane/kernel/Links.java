@@ -19,6 +19,7 @@ record Links(List<Link> all) {
 
   private static final Pattern MASTER = Pattern.compile("\\bmaster (\\S+)");
   private static final Pattern ADDRESS = Pattern.compile("(?m)^\\s+inet6? (\\S+/\\d+)");
+  private static final Pattern ETHER = Pattern.compile("\\blink/ether (\\S+)");
   private static final Pattern START = Pattern.compile("(?m)^(?=\\d+: )");
 
   Links {
@@ -32,6 +33,7 @@ record Links(List<Link> all) {
    * @param peer the number of its other end in that one's namespace; 0 if it has none elsewhere
    * @param master the bridge that it is on; empty if none
    * @param hairpin whether that bridge sends packets back to it that came from it
+   * @param linkAddress its link-layer address; empty if it has none
    * @param addresses with the lengths of their prefixes
    */
   record Link(
@@ -41,6 +43,7 @@ record Links(List<Link> all) {
       boolean up,
       String master,
       boolean hairpin,
+      String linkAddress,
       List<String> addresses) {
     Link {
       addresses = List.copyOf(addresses);
@@ -71,6 +74,7 @@ record Links(List<Link> all) {
 
   private static Link link(MatchResult header, String block) {
     Matcher master = MASTER.matcher(header.group(5));
+    Matcher ether = ETHER.matcher(block);
     return new Link(
         Integer.parseInt(header.group(1)),
         header.group(2),
@@ -78,6 +82,7 @@ record Links(List<Link> all) {
         List.of(header.group(4).split(",")).contains("UP"),
         master.find() ? master.group(1) : "",
         block.contains(" hairpin on "),
+        ether.find() ? ether.group(1) : "",
         ADDRESS.matcher(block).results().map(each -> each.group(1)).toList());
   }
 

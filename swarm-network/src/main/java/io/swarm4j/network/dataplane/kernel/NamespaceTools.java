@@ -25,6 +25,11 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     }
   }
 
+  /** Sets a switch below {@code /proc/sys/net}, if the kernel has it. */
+  void turnOn(String setting) {
+    run("sh", "-c", "[ ! -e \"$0\" ] || echo 1 > \"$0\"", "/proc/sys/net/" + setting);
+  }
+
   /** What a program says. */
   String run(String... program) {
     return commands.run(namespace.command(program), "");

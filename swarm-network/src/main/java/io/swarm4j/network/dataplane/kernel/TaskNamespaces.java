@@ -10,6 +10,8 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -55,7 +57,33 @@ final class TaskNamespaces {
     if (task.usesIpv6()) {
       commands.addAll(createInTask(NatTable.ofTask(Family.V6, task.services())));
     }
-    inTask(task, () -> in(task).nft(commands));
+    NameDetour detour = task.detour();
+    if (detour != null) {
+      unlessGone(task.namespace(), () -> detour.prepare(in(task)));
+      commands.addAll(detour.create());
+    }
+    unlessGone(task.namespace(), () -> in(task).nft(commands));
+  }
+
+  /** The name server of its engine in a container; empty if it has none. */
+  Optional<EngineResolver> resolverIn(NetworkNamespace namespace) {
+    return namespace.exists()
+        ? EngineResolver.among(new NamespaceTools(namespace, host.commands()).listeners())
+        : Optional.empty();
+  }
+
+  /** Takes our tables out of a namespace that outlives its last task. */
+  void vacate(NetworkNamespace namespace) {
+    NamespaceTools tools = new NamespaceTools(namespace, host.commands());
+    for (Family family : Family.values()) {
+      unlessGone(
+          namespace,
+          () -> {
+            if (tools.table(family) != null) {
+              tools.nft(family.removal());
+            }
+          });
+    }
   }
 
   private List<String> createInTask(NatTable table) {
@@ -86,7 +114,9 @@ final class TaskNamespaces {
     List<LocalTask> added = new ArrayList<>();
     for (LocalTask task : after) {
       LocalTask known = old.get(task.id());
-      if (known == null || !known.namespace().equals(task.namespace())) {
+      if (known == null
+          || !known.namespace().equals(task.namespace())
+          || !Objects.equals(known.detour(), task.detour())) {
         replace(task);
         added.add(task);
       } else if (known.services() != task.services()) {
@@ -95,8 +125,8 @@ final class TaskNamespaces {
                 .computeIfAbsent(known.services(), from -> new IdentityHashMap<>())
                 .computeIfAbsent(task.services(), to -> changes(known, task));
         if (!changes.isEmpty()) {
-          inTask(
-              task,
+          unlessGone(
+              task.namespace(),
               () ->
                   sessions
                       .computeIfAbsent(task.id(), id -> host.commands().nft(task.namespace()))
@@ -125,17 +155,17 @@ final class TaskNamespaces {
   }
 
   /** A task may end at any time, and its namespace with it: then there is nothing to change. */
-  private void inTask(LocalTask task, Runnable change) {
-    if (!task.namespace().exists()) {
+  private static void unlessGone(NetworkNamespace namespace, Runnable change) {
+    if (!namespace.exists()) {
       return;
     }
     try {
       change.run();
     } catch (KernelException e) {
-      if (task.namespace().exists()) {
+      if (namespace.exists()) {
         throw e;
       }
-      log.debug("Task {} is gone", task.id(), e);
+      log.debug("The namespace {} is gone", namespace.path(), e);
     }
   }
 
@@ -146,28 +176,22 @@ final class TaskNamespaces {
     }
     Links ends = host.links();
     for (LocalTask task : tasks) {
-      inTask(
-          task,
+      unlessGone(
+          task.namespace(),
           () -> {
-            Stray.find(ends, in(task).links(), task, config)
-                .forEach(stray -> host.ip(stray.cure()));
+            Links own = in(task).links();
+            Stray.find(ends, own, task, config).forEach(stray -> host.ip(stray.cure()));
+            WrongLinkAddress.find(ends, own, task, config).forEach(wrong -> wrong.cure(in(task)));
             DefaultRoute.set(task, config.overlays(), host.commands());
           });
     }
   }
 
-  /** The interfaces of tasks that are not on the bridges of their overlays as they should be. */
-  private List<Stray> strays(KernelConfig config) {
-    Links ends = host.links();
-    List<Stray> found = new ArrayList<>();
-    for (LocalTask task : config.tasks()) {
-      inTask(task, () -> found.addAll(Stray.find(ends, in(task).links(), task, config)));
-    }
-    return found;
-  }
-
-  private List<Difference> differences(LocalTask task) {
+  private List<Difference> differences(LocalTask task, Links ends, KernelConfig config) {
     List<Difference> found = new ArrayList<>();
+    Links own = in(task).links();
+    Stray.find(ends, own, task, config).forEach(stray -> found.add(stray.difference()));
+    WrongLinkAddress.find(ends, own, task, config).forEach(wrong -> found.add(wrong.difference()));
     String place = "nftables of task " + task.id();
     Differences.add(place, in(task), NatTable.ofTask(Family.V4, task.services()), found);
     if (task.usesIpv6()) {
@@ -180,10 +204,10 @@ final class TaskNamespaces {
   /** What differs from a configuration that is meant to be in force. */
   List<Difference> differences(KernelConfig config) {
     List<Difference> found = new ArrayList<>();
-    strays(config).forEach(stray -> found.add(stray.difference()));
+    Links ends = host.links();
     for (LocalTask task : config.tasks()) {
       List<Difference> ofTask = new ArrayList<>();
-      inTask(task, () -> ofTask.addAll(differences(task)));
+      unlessGone(task.namespace(), () -> ofTask.addAll(differences(task, ends, config)));
       if (task.namespace().exists()) { // else it has ended, perhaps while it was looked at
         found.addAll(ofTask);
       }

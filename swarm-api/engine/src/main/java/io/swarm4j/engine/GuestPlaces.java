@@ -1,0 +1,121 @@
+package io.swarm4j.engine;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets and uses the tasks that stand for the containers of a node's clients; see {@link Guests}.
+ */
+record GuestPlaces(Access access, PerSwarm<GuestSweep> sweep) {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration RELEASE = Duration.ofSeconds(5);
+
+  /** On a node that reaches no leader, a name can only be that of a network of the engine. */
+  Guests.Place attach(Guests.Guest guest) {
+    if (!access.isCutOff()) {
+      access.member();
+    }
+    try {
+      return access.seat().attach(guest);
+    } catch (UnavailableException unreached) {
+      if (access.isCutOff() || access.seat().isLeaderless()) {
+        return new Guests.Place(null, List.of());
+      }
+      throw unreached;
+    }
+  }
+
+  /** What a client asks of a place on a network. */
+  static Guests.Wish wish(String network, JsonNode endpoint, String hostname) {
+    List<String> aliases = new ArrayList<>(List.of(hostname));
+    endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
+    return new Guests.Wish(network, address(endpoint.path("IPAMConfig")), aliases);
+  }
+
+  private static @Nullable Ip address(JsonNode wanted) {
+    String text = wanted.path("IPv4Address").asText("");
+    return text.isEmpty() ? null : Ip.parse(text);
+  }
+
+  static boolean isNamed(Network network, String name) {
+    return network.name().equals(name)
+        || (!name.isEmpty() && network.id().toString().startsWith(name));
+  }
+
+  /** Waits for the task that stands for the container. */
+  Task awaitAddresses(ServiceId service) {
+    sweep.get(); // from now on
+    Swarm swarm = access.local();
+    swarm.await(view -> decided(view, service) != null, PATIENCE);
+    Task task = decided(swarm.view(), service);
+    if (task == null || task.state() != TaskState.RUNNING) {
+      throw new SwarmException(
+          "the container gets no address on its networks: "
+              + (task == null ? late(swarm.view(), service) : task.status().err()));
+    }
+    return task;
+  }
+
+  private static String late(View view, ServiceId service) {
+    String why =
+        view.tasksOf(service).stream().map(task -> task.status().err()).findFirst().orElse("");
+    return "the swarm did not place it within "
+        + PATIENCE.toSeconds()
+        + " s"
+        + (why.isEmpty() ? "" : ": " + why);
+  }
+
+  private static @Nullable Task decided(View view, ServiceId service) {
+    return view.tasksOf(service).stream()
+        .filter(task -> task.state() == TaskState.RUNNING || task.state().isTerminal())
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Has the node's runtime carry out a command for a task; what that has written. */
+  byte[] run(TaskId task, byte[] input, String... command) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    access
+        .local()
+        .tasks()
+        .exec(
+            task.toString(),
+            ExecSpec.builder()
+                .command(List.of(command))
+                .stdin(true)
+                .actor(ExecRoutes.ACTOR)
+                .build(),
+            new ExecStreams(new ByteArrayInputStream(input), out, OutputStream.nullOutputStream()))
+        .exit()
+        .toCompletableFuture()
+        .join();
+    return out.toByteArray();
+  }
+
+  /** Waits until the addresses of a task that has ended are free, if a manager can free them. */
+  void awaitRelease(TaskId task) {
+    sweep.get();
+    if (!access.seat().isLeaderless()) {
+      access.local().await(view -> view.task(task) == null, RELEASE);
+    }
+  }
+}

@@ -1,0 +1,207 @@
+package io.swarm4j.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.engine.EngineApi;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.NetworkSpec.IpPool;
+import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.testing.DockerCli;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Containers that a client connects to networks of the swarm after it has created them. */
+class KernelConnectTest extends OnKernelPlane {
+  private static final String BASE = "swarm4j/base";
+
+  @TempDir static Path folder;
+  private static EngineApi api;
+  private static DockerCli cli;
+
+  /** Services on two attachable networks at w1, and a container of the engine's own at w2. */
+  @BeforeAll
+  static void serve() {
+    for (String name : List.of("desk", "hall")) {
+      IpPool pool = IpPool.of(name.equals("desk") ? "10.0.19.0/24" : "10.0.20.0/24");
+      swarm
+          .networks()
+          .create(
+              NetworkSpecBuilder.builder()
+                  .name(name)
+                  .attachable(true)
+                  .pools(List.of(pool))
+                  .build());
+      run(placed(name + "-page", "w1", name));
+    }
+    api =
+        EngineApi.of(swarm, "w2")
+            .engine(EngineAddress.of(HOSTS.host(2).uri()))
+            .unixSocket(folder.resolve("w2.sock"))
+            .start();
+    cli = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), folder);
+    assertThat(ok("version")).contains("containerd"); // the engine was heard
+    ok("network create --subnet 10.0.21.0/24 local");
+    page("run -d --name db --hostname db --network local");
+  }
+
+  @AfterEach
+  void removeTheContainer() {
+    ok("rm -f proxy");
+    assertThat(
+            swarm.await(
+                view ->
+                    view.services().stream().noneMatch(each -> GuestServices.isGuest(each.spec())),
+                LONG))
+        .isTrue();
+  }
+
+  @AfterAll
+  static void stopServing() {
+    ok("rm -f db");
+    ok("network rm local");
+    api.close();
+  }
+
+  private static String ok(String line) {
+    return cli.run(line.split(" ")).ok();
+  }
+
+  private static String refused(String line) {
+    return cli.run(line.split(" ")).err();
+  }
+
+  private static void page(String line) {
+    List<String> words = new ArrayList<>(List.of(line.split(" ")));
+    words.addAll(List.of(BASE, "sh", "-c", NAME_PAGE));
+    cli.run(words.toArray(String[]::new)).ok();
+  }
+
+  private static String inProxy(String script) {
+    return cli.run("exec", "proxy", "sh", "-c", script).ok();
+  }
+
+  /** Other nodes may take a moment to learn where the container is. */
+  private static String called(String name) {
+    return inProxy(AWAIT.formatted("curl -fs -m 2 http://" + name + "/"));
+  }
+
+  private static String calling(String name) {
+    return in("desk-page", 1, AWAIT.formatted("curl -fs -m 2 http://" + name + "/"));
+  }
+
+  @Test
+  void aRunningContainerFindsTheSwarmsNamesBesideThoseOfItsEngineUntilItIsDisconnected() {
+    page("run -d --name proxy --hostname front --network local");
+
+    ok("network connect --alias gate --ip 10.0.19.77 desk proxy");
+
+    assertThat(inProxy("dig +short desk-page")).as("at once").startsWith("10.0.19.");
+    assertThat(called("desk-page")).isEqualTo("desk-page-1");
+    assertThat(called("db")).isEqualTo("db");
+    for (String name : List.of("proxy", "gate", "front", "10.0.19.77")) {
+      assertThat(calling(name)).isEqualTo("front");
+    }
+    assertThat(ok("inspect proxy"))
+        .contains("\"desk\"")
+        .doesNotContain("\"swarm4j-", GuestServices.LABEL);
+    assertThat(ok("network inspect desk")).contains("\"proxy\"", "10.0.19.77/24");
+    assertThat(NODES.get(2).diagnose(false).toCompletableFuture().join()).isEmpty();
+
+    ok("network disconnect desk proxy");
+
+    assertThat(inProxy("curl -fs -m 5 http://db/")).as("at once").isEqualTo("db");
+    assertThat(ok("inspect proxy")).doesNotContain("\"desk\"");
+    ok("network connect --ip 10.0.19.77 desk proxy"); // the address is free again
+    assertThat(calling("proxy")).isEqualTo("front");
+  }
+
+  @Test
+  void aContainerLeavesOneOfTwoNetworksAndKeepsTheOther() {
+    page("run -d --name proxy --network local");
+    ok("network connect desk proxy");
+    ok("network connect hall proxy");
+    assertThat(called("desk-page")).isEqualTo("desk-page-1");
+    assertThat(called("hall-page")).isEqualTo("hall-page-1");
+
+    ok("network disconnect desk proxy");
+
+    assertThat(called("hall-page")).isEqualTo("hall-page-1");
+    assertThat(called("db")).isEqualTo("db");
+    assertThat(HOSTS.host(2).docker("network", "ls"))
+        .doesNotContain(swarm.networks().get("desk").id().toString());
+  }
+
+  @Test
+  void aContainerThatWasCreatedOnOneNetworkOfTheSwarmGetsAnother() {
+    page("run -d --name proxy --hostname front --network hall");
+
+    ok("network connect desk proxy");
+
+    assertThat(called("desk-page")).isEqualTo("desk-page-1");
+    assertThat(called("hall-page")).isEqualTo("hall-page-1");
+    assertThat(calling("proxy")).isEqualTo("front");
+    assertThat(refused("network disconnect hall proxy"))
+        .contains("proxy was created on network hall", "remove the container");
+    ok("network disconnect desk proxy");
+    assertThat(called("hall-page")).isEqualTo("hall-page-1");
+  }
+
+  @Test
+  void aContainerThatIsConnectedBeforeItsStartKeepsTheNetworkThroughRestarts() {
+    page("create --name proxy --hostname front");
+    ok("network connect desk proxy");
+    for (String start : List.of("start proxy", "restart -t 0 proxy")) {
+      ok(start);
+      assertThat(called("desk-page")).as(start).isEqualTo("desk-page-1");
+      assertThat(calling("proxy")).as(start).isEqualTo("front");
+    }
+  }
+
+  @Test
+  void aContainerStaysConnectedWhileItsNodeIsDrainedKilledAndStartedAgain() {
+    page("run -d --name proxy --hostname front --network local");
+    ok("network connect desk proxy");
+    swarm.nodes().availability("w2", Availability.DRAIN);
+    converged("customer");
+    NODES.get(2).detach();
+    swarm.nodes().halt("w2");
+    assertThat(calling("proxy")).as("without its node").isEqualTo("front");
+
+    swarm.nodes().join(NodeOptions.worker("w2"));
+    swarm.nodes().availability("w2", Availability.ACTIVE);
+    run(placed("newer", "m1", "desk"));
+
+    assertThat(called("newer")).isEqualTo("newer-1");
+    assertThat(called("db")).isEqualTo("db");
+    ok("network disconnect desk proxy");
+    assertThat(inProxy("curl -fs -m 5 http://db/")).isEqualTo("db");
+    remove("newer");
+  }
+
+  @Test
+  void whatCannotBeConnectedIsRefusedWithItsReasonAndHoldsNoAddress() {
+    assertThat(refused("network connect desk proxy")).contains("No such container: proxy");
+    cli.run("run", "-d", "--name", "proxy", "--network", "host", BASE, "sleep", "1000").ok();
+    assertThat(refused("network connect desk proxy")).contains("host");
+    assertThat(refused("network connect backend db")).contains("not manually attachable");
+    assertThat(refused("network connect --ip 10.0.99.1 desk db")).contains("10.0.99.1");
+    assertThat(refused("network disconnect desk db"))
+        .contains("db is not connected to network desk");
+    run(placed("resident", "w2", "backend"));
+    String task = ok("ps -q --filter name=resident");
+    assertThat(refused("network connect desk " + task))
+        .contains("service update --network-add desk");
+    remove("resident");
+    ok("network connect desk db");
+    assertThat(refused("network connect desk db")).contains("db already exists in network desk");
+    ok("network disconnect desk db");
+  }
+}
