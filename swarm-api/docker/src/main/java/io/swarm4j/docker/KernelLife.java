@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
 final class KernelLife {
   private static final Logger LOG = LoggerFactory.getLogger(KernelLife.class);
   private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
+  private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
   private final String address;
   private final Runnable enter;
@@ -121,6 +122,7 @@ final class KernelLife {
             .build();
     loop.execute(() -> follow(made, start, states, feed));
     loop.schedule(FLUSH_CHECK, this::watchForFlush);
+    loop.schedule(WEAR_CHECK, this::watchForWear);
     node.complete(made);
   }
 
@@ -135,6 +137,20 @@ final class KernelLife {
                 LOG.warn("the host's firewall lacked the swarm's rules, and has them now");
               }
               loop.schedule(FLUSH_CHECK, this::watchForFlush);
+            });
+  }
+
+  private void watchForWear() {
+    plane
+        .renewWornAssociations()
+        .whenComplete(
+            (renewed, failure) -> {
+              if (failure != null) {
+                LOG.warn("encrypted overlays could not be looked at", failure);
+              } else if (renewed > 0) {
+                LOG.info("IPsec associations={} had sent 2^31 packets, and were renewed", renewed);
+              }
+              loop.schedule(WEAR_CHECK, this::watchForWear);
             });
   }
 

@@ -6,12 +6,16 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads and writes what a host's kernel encrypts for overlays. Blocks; not thread-safe. */
 final class Ipsec {
   private static final Pattern SPI = Pattern.compile("\\bspi (0x[0-9a-f]{8})\\b");
+  private static final Pattern STATE =
+      Pattern.compile("(?ms)^(src \\S+ dst \\S+)\\s+(proto esp spi \\w+).*?\\boseq (0x\\w+)");
+  private static final long WORN = 1L << 31;
   private static final String PROBE = "src 127.0.0.1 dst 127.0.0.1 proto esp spi 0x53344a00";
 
   private final NetworkNamespace namespace;
@@ -80,15 +84,57 @@ final class Ipsec {
     ip(changes);
   }
 
-  /** Puts it in the place of whatever there is of ours. */
+  /** Puts it in the place of whatever there is of ours; what is right already stays in use. */
   void replace(Encryption wanted, EncryptionTable table) {
     if (wanted.equals(Encryption.NONE)) {
       remove();
-    } else {
-      // Without their associations policies let nothing pass, so that these can be made anew.
-      ip(List.of("xfrm state deleteall reqid " + Encryption.MARK));
-      begin(Encryption.NONE, wanted, new EncryptionTable(Set.of(), table.port()), table);
+      return;
     }
+    // The number of an association follows from its secret, so that the same number is the same.
+    Map<String, String> present = new TreeMap<>();
+    sentByAssociation()
+        .keySet()
+        .forEach(id -> present.put(id, wanted.states().getOrDefault(id, "")));
+    Encryption found = new Encryption(present, Map.of());
+    begin(found, wanted, new EncryptionTable(Set.of(), table.port()), table);
+    end(found, wanted, table, table);
+  }
+
+  /**
+   * Makes the associations anew that have used up half of their 2^32 packets, after which they
+   * would send no more. New keys come long before that, unless no manager leads.
+   *
+   * <p>The receiver need not know: it keeps no window of numbers. And Linux derives the nonces of
+   * each association from a random value of its own, so that they do not repeat.
+   *
+   * @return how many there were
+   */
+  int renewWorn(Encryption inForce) {
+    if (inForce.equals(Encryption.NONE)) {
+      return 0;
+    }
+    List<String> changes = new ArrayList<>();
+    sentByAssociation()
+        .forEach(
+            (id, sent) -> {
+              String content = inForce.states().get(id);
+              if (content != null && sent >= WORN) {
+                changes.add("xfrm state delete " + id);
+                changes.add("xfrm state add " + id + " " + content);
+              }
+            });
+    ip(changes);
+    return changes.size() / 2;
+  }
+
+  /** How many packets each of our associations has sent, by the words that identify it. */
+  private Map<String, Long> sentByAssociation() {
+    Map<String, Long> sent = new TreeMap<>();
+    STATE
+        .matcher(list("state", "list", "nokeys", "reqid", Integer.toString(Encryption.MARK)))
+        .results()
+        .forEach(each -> sent.put(each.group(1) + " " + each.group(2), Long.decode(each.group(3))));
+    return sent;
   }
 
   /** Removes all that is ours, if the host has anything of the kind. */

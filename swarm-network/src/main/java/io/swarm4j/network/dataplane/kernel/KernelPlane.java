@@ -147,6 +147,16 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
+  /**
+   * Lets encrypted overlays go on sending where the keys have not changed for too many packets.
+   * Once a minute is often enough.
+   *
+   * @return how many associations were made anew
+   */
+  public CompletionStage<Integer> renewWornAssociations() {
+    return onLoop(() -> inForce == null ? 0 : kernel.renewWornAssociations(inForce));
+  }
+
   /** A task's namespace is gone, or is about to go: nothing is changed there any more. */
   public void forget(String task) {
     loop.execute(

@@ -76,6 +76,11 @@ final class KernelState {
     return config.port() == 0 ? defaultPort : config.port();
   }
 
+  /** See {@link Ipsec#renewWorn}. */
+  int renewWornAssociations(KernelConfig inForce) {
+    return ipsec.renewWorn(encryption(inForce));
+  }
+
   /** Why this host can not encrypt overlays; empty if it can. */
   String noEncryption() {
     return ipsec.obstacle();

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What is said to the kernel for encrypted overlays, which needs no kernel that can do it. */
@@ -23,12 +24,13 @@ class EncryptionTest {
   private static final Ip C = Ip.parse("10.77.0.3");
 
   private final List<String> told = new ArrayList<>();
+  private final StringBuilder listed = new StringBuilder();
   private final Ipsec ipsec =
       new Ipsec(
           NetworkNamespace.OWN,
           (command, input) -> {
             told.add(String.join(" ", command) + " <- " + input);
-            return "";
+            return command.contains("list") ? listed.toString() : "";
           });
 
   private static List<OverlayKey> keys(int first, int last) {
@@ -123,6 +125,57 @@ class EncryptionTest {
     ipsec.end(at(A, encrypted), at(A, plain), marks, none);
     assertThat(told.get(0)).contains("delete table ip swarm4j_esp").doesNotContain("0x1001");
     assertThat(told.get(1)).contains("xfrm policy delete", "xfrm state delete");
+  }
+
+  /** Has the kernel list an association in the words of iproute2 6.15. */
+  private void list(String id, long sent) {
+    listed.append(
+        """
+        %s reqid 5452874 mode transport
+        \treplay-window 0
+        \taead rfc4106(gcm(aes)) <<Keys hidden>> 128
+        \tanti-replay context: seq 0x0, oseq 0x%x, bitmap 0x00000000
+        \tsel src 0.0.0.0/0 dst 0.0.0.0/0
+        """
+            .formatted(id.replace(" proto", "\n\tproto"), sent));
+  }
+
+  private List<String> stateChanges() {
+    return told.stream()
+        .flatMap(each -> each.substring(each.indexOf("<- ") + 3).lines())
+        .filter(line -> line.startsWith("xfrm state"))
+        .map(line -> line.replaceFirst(" reqid.*", ""))
+        .toList();
+  }
+
+  @Test
+  void anAssociationIsMadeAnewAfterHalfOfItsPackets() {
+    Encryption inForce = at(A, config(true, keys(1, 1), B));
+    List<String> ids = List.copyOf(inForce.states().keySet());
+    list(ids.get(0), 1L << 31);
+    list(ids.get(1), (1L << 31) - 1);
+
+    assertThat(ipsec.renewWorn(inForce)).isEqualTo(1);
+
+    assertThat(stateChanges())
+        .containsExactly("xfrm state delete " + ids.get(0), "xfrm state add " + ids.get(0));
+  }
+
+  @Test
+  void aNodeThatStartsAgainLeavesTheAssociationsInUseAlone() {
+    KernelConfig after = config(true, keys(2, 4), B);
+    Set<String> old = at(A, config(true, keys(1, 1), B)).states().keySet();
+    Set<String> fresh = at(A, config(true, keys(4, 4), B)).states().keySet();
+    at(A, config(true, keys(1, 3), B)).states().keySet().forEach(id -> list(id, 7));
+
+    ipsec.replace(at(A, after), EncryptionTable.of(after, PORT));
+
+    assertThat(stateChanges())
+        .containsExactlyElementsOf(
+            Stream.concat(
+                    fresh.stream().map(id -> "xfrm state add " + id).sorted(),
+                    old.stream().map(id -> "xfrm state delete " + id).sorted())
+                .toList());
   }
 
   @Test
