@@ -17,6 +17,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Containers that a client connects to networks of the swarm after it has created them. */
 class KernelConnectTest extends OnKernelPlane {
@@ -121,6 +123,30 @@ class KernelConnectTest extends OnKernelPlane {
     assertThat(ok("inspect proxy")).doesNotContain("\"desk\"");
     ok("network connect --ip 10.0.19.77 desk proxy"); // the address is free again
     assertThat(calling("proxy")).isEqualTo("front");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"desk", "bridge"})
+  void aContainerIsKnownEverywhereByTheNameAndIdThatItsEngineHasChosen(String createdOn) {
+    String since = Long.toString(swarm.time().now().getEpochSecond());
+    page("run -d --network " + createdOn);
+    String id = ok("ps -lq");
+    if (!createdOn.equals("desk")) {
+      ok("network connect desk " + id);
+    }
+
+    assertThat(calling(id)).as("its host name").isEqualTo(id);
+    assertThat(calling(ok("ps -l --format {{.Names}}"))).isEqualTo(id);
+    assertThat(ok("network inspect desk")).contains(ok("ps -lq --no-trunc"));
+    assertThat(ok("inspect -f {{.NetworkSettings.Networks.desk.MacAddress}} " + id))
+        .isIn(
+            cli.run("exec", id, "sh", "-c", "cat /sys/class/net/*/address").ok().lines().toList());
+    String events =
+        "events --filter network=desk --since " + since + " --until " + swarm.time().now();
+    assertThat(ok(events))
+        .contains(
+            "network connect " + swarm.networks().get("desk").id(), "name=desk, type=overlay");
+    ok("rename " + id + " proxy");
   }
 
   @Test

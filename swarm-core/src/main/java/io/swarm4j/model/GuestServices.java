@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,24 @@ public final class GuestServices {
   /** Marks them; its value is the container's name, if it was given one. */
   public static final String LABEL = "io.swarm4j.guest";
 
+  /** Has the id of the container, once its engine has made it. */
+  public static final String CONTAINER_LABEL = LABEL + ".container";
+
+  private static final int SHORT_ID = 12;
+
   private GuestServices() {}
+
+  /**
+   * What a container is called by its engine: its name, and the beginning of its id, which is its
+   * host name unless it was given one. None for other services.
+   */
+  public static List<String> names(ServiceSpec spec) {
+    String id = spec.labels().get(CONTAINER_LABEL);
+    String name = spec.labels().get(LABEL);
+    return id == null || name == null
+        ? List.of()
+        : List.of(name, id.substring(0, Math.min(SHORT_ID, id.length())));
+  }
 
   /** Whether a service stands for such a container. */
   public static boolean isGuest(ServiceSpec spec) {

@@ -38,7 +38,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   /** Label of the networks that an engine has for those of the swarm. */
   public static final String NETWORK_LABEL = "io.swarm4j";
 
-  static final String NETWORK_PREFIX = "swarm4j-";
+  /** How their names begin. */
+  public static final String NETWORK_PREFIX = "swarm4j-";
 
   private final EngineAddress engine;
   private final Ip address;
@@ -58,6 +59,11 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   /** The name of the network that an engine has for one of the swarm. */
   public static String engineNetwork(NetworkId network) {
     return NETWORK_PREFIX + network;
+  }
+
+  /** The link-layer address of the container that has an IPv4 address on such a network. */
+  public static String linkAddress(Ip address) {
+    return KernelPlane.linkAddress(address);
   }
 
   /**

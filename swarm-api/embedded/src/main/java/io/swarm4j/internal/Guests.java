@@ -17,6 +17,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
@@ -82,6 +83,22 @@ public final class Guests {
   public record Place(@Nullable ServiceId service, List<Network> networks) {
     public Place {
       networks = List.copyOf(networks);
+    }
+  }
+
+  /**
+   * What an engine has chosen for a container when it made it.
+   *
+   * @param service stands for the container
+   * @param container its id
+   */
+  public record Identity(ServiceId service, String container, String name) {
+    /** The spec of that service with it, for which no task is replaced. */
+    public ServiceSpec in(ServiceSpec spec) {
+      Map<String, String> labels = new LinkedHashMap<>(spec.labels());
+      labels.put(GuestServices.LABEL, name);
+      labels.put(GuestServices.CONTAINER_LABEL, container);
+      return spec.withLabels(labels);
     }
   }
 
@@ -173,14 +190,29 @@ public final class Guests {
         .withLabels(Map.of(GuestServices.LABEL, guest.name()));
   }
 
+  /** Notes what a container is called; does nothing if it is not one of that node. */
+  public static void identify(Transaction tx, Identity identity, NodeId node) {
+    Service service = ofNode(tx, identity.service(), node);
+    if (service != null) {
+      ServiceWrites.update(tx, service, identity.in(service.spec()));
+    }
+  }
+
   /** Gives the addresses of a container back; does nothing if it is not one of that node. */
   public static void dismiss(Transaction tx, ServiceId id, NodeId node) {
-    Service service = tx.service(id);
-    if (service != null
-        && !service.isRemoved()
-        && node.equals(GuestServices.nodeOf(service.spec()))) {
+    Service service = ofNode(tx, id, node);
+    if (service != null) {
       tx.put(service.withRemoved(tx.now()));
     }
+  }
+
+  private static @Nullable Service ofNode(State state, ServiceId id, NodeId node) {
+    Service service = state.service(id);
+    return service != null
+            && !service.isRemoved()
+            && node.equals(GuestServices.nodeOf(service.spec()))
+        ? service
+        : null;
   }
 
   /** What uses a network, for people. */

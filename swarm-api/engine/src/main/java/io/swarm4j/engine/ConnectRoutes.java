@@ -1,5 +1,7 @@
 package io.swarm4j.engine;
 
+import static io.swarm4j.engine.GuestPlaces.name;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.docker.KernelDocker;
@@ -68,6 +70,7 @@ final class ConnectRoutes {
     try {
       Network network = place.networks().get(0);
       requireConnectable(container, network); // a worker may not have known of it
+      places.identify(service, container);
       byte[] input = Json.bytes(settings.isObject() ? settings : Json.object());
       TaskId task = places.awaitAddresses(service).id();
       requireDone(places.run(task, input, Guests.CONNECT, container.path("Id").asText()), network);
@@ -159,10 +162,6 @@ final class ConnectRoutes {
 
   private static boolean isTask(ObjectNode container) {
     return container.at("/Config/Labels").has(EngineListing.TASK_LABEL);
-  }
-
-  private static String name(ObjectNode container) {
-    return container.path("Name").asText().replaceFirst("^/", "");
   }
 
   private static void requireDone(byte[] told, Network network) {

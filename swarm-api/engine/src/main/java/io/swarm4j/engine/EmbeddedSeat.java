@@ -50,6 +50,11 @@ record EmbeddedSeat(Swarm swarm, String hostname) implements NodeSeat {
   }
 
   @Override
+  public void identify(Guests.Identity identity) {
+    swarm.services().updateAsync(identity.service().toString(), identity::in);
+  }
+
+  @Override
   public void detach(ServiceId guest) {
     swarm.services().removeAsync(guest.toString());
   }

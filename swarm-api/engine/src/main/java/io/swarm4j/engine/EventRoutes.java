@@ -1,5 +1,6 @@
 package io.swarm4j.engine;
 
+import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.EventJson;
@@ -87,7 +88,13 @@ final class EventRoutes {
     if (engine == null) {
       ended.run();
     } else {
-      engine.events(call, sink).whenComplete((told, silent) -> ended.run());
+      Request asked = NetworkNames.of(access).forEngine(call.request());
+      engine
+          .events(
+              new Call(asked, call.version(), call.variables()),
+              line -> NetworkNames.eventForClients(line, access),
+              sink)
+          .whenComplete((told, silent) -> ended.run());
     }
   }
 

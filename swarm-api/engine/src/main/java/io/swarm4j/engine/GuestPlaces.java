@@ -1,6 +1,7 @@
 package io.swarm4j.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
@@ -89,6 +90,17 @@ record GuestPlaces(Access access, PerSwarm<GuestSweep> sweep) {
         .filter(task -> task.state() == TaskState.RUNNING || task.state().isTerminal())
         .findFirst()
         .orElse(null);
+  }
+
+  /** Tells the swarm what a container is called, as its engine describes it. */
+  void identify(ServiceId service, ObjectNode container) {
+    access
+        .seat()
+        .identify(new Guests.Identity(service, container.path("Id").asText(), name(container)));
+  }
+
+  static String name(ObjectNode container) {
+    return container.path("Name").asText().replaceFirst("^/", "");
   }
 
   /** Has the node's runtime carry out a command for a task; what that has written. */

@@ -78,6 +78,11 @@ final class GuestRoutes {
         (made, failure) -> {
           if (failure != null || made.status() != 201) {
             seat.detach(service);
+          } else if (made instanceof Response.Whole whole) {
+            String id = Json.object(whole.body()).path("Id").asText();
+            engine
+                .read("/containers/" + id + "/json")
+                .thenAccept(container -> places.identify(service, container));
           }
         });
   }

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -175,8 +176,8 @@ final class LocalEngine implements AutoCloseable {
   }
 
   /** Its events, for as long as the client listens. Fails if it tells none, or no more. */
-  CompletionStage<@Nullable Void> events(Call call, Sink sink) {
-    return client.stream(target(call), sink)
+  CompletionStage<@Nullable Void> events(Call call, UnaryOperator<byte[]> edit, Sink sink) {
+    return client.stream(target(call), edit, sink)
         .whenComplete(
             (told, failure) -> {
               if (failure != null) {

@@ -1,11 +1,16 @@
 package io.swarm4j.engine;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.store.View;
@@ -38,7 +43,7 @@ final class NetworkNames {
     return !view.networks().isEmpty() && AddressPlan.overlays(view).isEmpty();
   }
 
-  /** A request for a list of containers in the terms of the engine. */
+  /** A request for a list of containers, or for events, in the terms of the engine. */
   Request forEngine(Request request) {
     Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
     if (!filters.containsKey(NETWORK)) {
@@ -68,11 +73,38 @@ final class NetworkNames {
           if (known.path("DriverOpts") instanceof ObjectNode options) {
             options.remove(GuestServices.LABEL);
           }
+          String address = known.path("IPAddress").asText();
+          if (!address.isEmpty()) { // an engine may tell one that the data plane has replaced
+            known.put("MacAddress", KernelDocker.linkAddress(Ip.parse(address)));
+          }
           places.set(network.name(), known.put("NetworkID", network.id().toString()));
         }
       }
     }
     return container;
+  }
+
+  /** The line of an event of the engine, for clients. */
+  static byte[] eventForClients(byte[] line, Access access) {
+    if (!new String(line, ISO_8859_1).contains("\"name\":\"" + KernelDocker.NETWORK_PREFIX)) {
+      return line;
+    }
+    ObjectNode event = Json.object(line);
+    for (Network network : of(access).view.networks()) {
+      if (event.path("Type").asText().equals(NETWORK)
+          && event
+              .at("/Actor/Attributes/name")
+              .asText()
+              .equals(KernelDocker.engineNetwork(network.id()))) {
+        event.withObject("/Actor").put("ID", network.id().toString());
+        event
+            .withObject("/Actor/Attributes")
+            .put("name", network.name())
+            .put("type", network.spec().driver());
+        return (event + "\n").getBytes(UTF_8);
+      }
+    }
+    return line;
   }
 
   /** The same for a list. */

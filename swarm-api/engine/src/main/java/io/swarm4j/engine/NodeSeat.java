@@ -123,6 +123,9 @@ public interface NodeSeat {
     return new Guests.Place(null, List.of());
   }
 
+  /** Lets such a container be found by the name and the id that its engine has given it. */
+  default void identify(Guests.Identity identity) {}
+
   /** Gives the addresses of a container back that is gone. */
   default void detach(ServiceId guest) {}
 

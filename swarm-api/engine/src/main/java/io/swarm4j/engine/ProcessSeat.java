@@ -90,6 +90,11 @@ record ProcessSeat(SwarmNode node) implements NodeSeat {
   }
 
   @Override
+  public void identify(Guests.Identity identity) {
+    node.identify(identity);
+  }
+
+  @Override
   public void detach(ServiceId guest) {
     node.detach(guest);
   }

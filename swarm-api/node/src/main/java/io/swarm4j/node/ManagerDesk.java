@@ -176,13 +176,22 @@ record ManagerDesk(
   }
 
   @Override
+  public CompletionStage<Done> identify(Guests.Identity request) {
+    return writeForCaller((tx, caller) -> Guests.identify(tx, request, caller));
+  }
+
+  @Override
   public CompletionStage<Done> detach(DetachRequest request) {
+    return writeForCaller((tx, caller) -> Guests.dismiss(tx, request.service(), caller));
+  }
+
+  private CompletionStage<Done> writeForCaller(BiConsumer<Transaction, NodeId> write) {
     NodeId caller = Callers.CALLER.get().node();
     return manager
         .control()
         .submit(
             tx -> {
-              Guests.dismiss(tx, request.service(), caller);
+              write.accept(tx, caller);
               return new Done(tx.revision());
             });
   }

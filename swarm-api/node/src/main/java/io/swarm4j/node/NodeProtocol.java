@@ -8,6 +8,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.event.AuditReport;
+import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Guests.Guest;
 import io.swarm4j.internal.Guests.Place;
 import io.swarm4j.model.Id;
@@ -89,6 +90,10 @@ final class NodeProtocol {
   /** Has the swarm hold addresses for a container that the caller's engine runs by itself. */
   static final MethodDescriptor<Guest, Place> ATTACH =
       method("Attach", MethodType.UNARY, Guest.class, Place.class);
+
+  /** Tells what the engine has called such a container. */
+  static final MethodDescriptor<Guests.Identity, Done> IDENTIFY =
+      method("Identify", MethodType.UNARY, Guests.Identity.class, Done.class);
 
   /** Gives the addresses of such a container back. */
   static final MethodDescriptor<DetachRequest, Done> DETACH =

@@ -61,6 +61,8 @@ final class NodeServer implements AutoCloseable {
 
     CompletionStage<Guests.Place> attach(Guests.Guest request);
 
+    CompletionStage<Done> identify(Guests.Identity request);
+
     CompletionStage<Done> detach(NodeProtocol.DetachRequest request);
 
     CompletionStage<AuditReport.Part> audit(NodeProtocol.AuditRequest request);
@@ -95,6 +97,7 @@ final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.LEAVE, unary(calls::leave, calls))
             .addMethod(NodeProtocol.DRAIN, unary(calls::drain, calls))
             .addMethod(NodeProtocol.ATTACH, unary(calls::attach, calls))
+            .addMethod(NodeProtocol.IDENTIFY, unary(calls::identify, calls))
             .addMethod(NodeProtocol.DETACH, unary(calls::detach, calls))
             .addMethod(NodeProtocol.AUDIT, unary(calls::audit, calls))
             .addMethod(NodeProtocol.RESOLVE, unary(calls::resolve, calls))

@@ -535,6 +535,11 @@ public final class SwarmNode implements AutoCloseable {
     return require().worker().attach(guest);
   }
 
+  /** Tells what the engine has called such a container. For other modules of this library. */
+  public void identify(Guests.Identity identity) {
+    require().worker().identify(identity);
+  }
+
   /** Gives the addresses of such a container back. For other modules of this library. */
   public void detach(ServiceId guest) {
     MemberNode present = member;

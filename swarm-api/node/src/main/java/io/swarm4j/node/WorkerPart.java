@@ -1,5 +1,6 @@
 package io.swarm4j.node;
 
+import io.grpc.MethodDescriptor;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.internal.EngineOptions;
@@ -10,6 +11,7 @@ import io.swarm4j.internal.WorkerHost;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.NodeProtocol.DetachRequest;
+import io.swarm4j.node.NodeProtocol.Done;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** What a node does for its own clients whether or not it is a manager. Thread-safe. */
 final class WorkerPart implements AutoCloseable {
   private static final Duration ATTACH_LIMIT = Duration.ofSeconds(15);
-  private static final Duration DETACH_LIMIT = Duration.ofSeconds(60);
+  private static final Duration TELL_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
   private final Supplier<EngineOptions> options;
@@ -80,16 +82,25 @@ final class WorkerPart implements AutoCloseable {
     return Joining.await(calls.call(NodeProtocol.ATTACH, guest, ATTACH_LIMIT));
   }
 
-  /** Gives them back, as soon as a manager hears it. */
+  /** Tells what the engine has called it, as soon as a manager hears it. */
+  void identify(Guests.Identity identity) {
+    tell(NodeProtocol.IDENTIFY, identity);
+  }
+
+  /** Gives its addresses back, as soon as a manager hears it. */
   void detach(ServiceId service) {
+    tell(NodeProtocol.DETACH, new DetachRequest(service));
+  }
+
+  private <T> void tell(MethodDescriptor<T, Done> method, T request) {
     calls
-        .call(NodeProtocol.DETACH, new DetachRequest(service), DETACH_LIMIT)
+        .call(method, request, TELL_LIMIT)
         .whenComplete(
             (done, failure) -> {
               if (failure != null
                   && GrpcErrors.unwrap(failure) instanceof UnavailableException
                   && !calls.isClosed()) {
-                loop.schedule(RETRY, () -> detach(service));
+                loop.schedule(RETRY, () -> tell(method, request));
               }
             });
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.network.dns;
 
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkId;
@@ -69,6 +70,7 @@ final class NameIndex {
       if (network != null && !network.spec().ingress()) { // that one is for routing only
         TreeSet<String> own = new TreeSet<>();
         own.add(lower(service.name()));
+        GuestServices.names(service.spec()).forEach(name -> own.add(lower(name)));
         wish.aliases().forEach(alias -> own.add(lower(alias)));
         for (String name : own) {
           names

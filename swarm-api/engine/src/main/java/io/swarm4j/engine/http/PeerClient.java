@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Asks a peer, by a connection for each request. Thread-safe. */
@@ -71,9 +72,11 @@ public final class PeerClient implements AutoCloseable {
    * Sends a GET, and the lines of what is answered on to a client for as long as they come: each as
    * a whole, so that others may write lines to it, too.
    *
+   * @param edit gives what is sent for a line
    * @return completes when no more comes; fails if the answer is not 200, or breaks off
    */
-  public CompletionStage<@Nullable Void> stream(String target, Sink sink) {
+  public CompletionStage<@Nullable Void> stream(
+      String target, UnaryOperator<byte[]> edit, Sink sink) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     send(
         "GET",
@@ -83,7 +86,7 @@ public final class PeerClient implements AutoCloseable {
         new HttpClientCodec(),
         new GoodContent(peer, done),
         new LineBasedFrameDecoder(LONGEST_LINE, false, true),
-        new Forwarder(sink, done));
+        new Forwarder(edit, sink, done));
     return done;
   }
 
@@ -198,10 +201,13 @@ public final class PeerClient implements AutoCloseable {
 
   /** Sends lines on as they come. */
   private static final class Forwarder extends SimpleChannelInboundHandler<ByteBuf> {
+    private final UnaryOperator<byte[]> edit;
     private final Sink sink;
     private final CompletableFuture<@Nullable Void> done;
 
-    private Forwarder(Sink sink, CompletableFuture<@Nullable Void> done) {
+    private Forwarder(
+        UnaryOperator<byte[]> edit, Sink sink, CompletableFuture<@Nullable Void> done) {
+      this.edit = edit;
       this.sink = sink;
       this.done = done;
     }
@@ -217,7 +223,7 @@ public final class PeerClient implements AutoCloseable {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, ByteBuf line) {
-      if (!sink.write(ByteBufUtil.getBytes(line))) {
+      if (!sink.write(edit.apply(ByteBufUtil.getBytes(line)))) {
         Channel source = context.channel();
         source.config().setAutoRead(false);
         sink.whenReady(() -> source.config().setAutoRead(true));

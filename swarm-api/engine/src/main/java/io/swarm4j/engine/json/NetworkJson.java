@@ -144,7 +144,7 @@ public final class NetworkJson {
       for (TaskPlace place : TaskPlace.of(task, view)) {
         if (place.isOn(network) && task.state() == TaskState.RUNNING) {
           containers
-              .putObject(Digests.containerId(task))
+              .putObject(containerOf(task, view))
               .put("Name", nameOf(task, view))
               .put("EndpointID", task.id().toString())
               .put("MacAddress", "")
@@ -155,8 +155,19 @@ public final class NetworkJson {
     }
   }
 
+  /** Those of the present spec: a guest learns its name and id after its task was made. */
+  private static Map<String, String> labelsOf(Task task, View view) {
+    Service service = view.service(task.serviceId());
+    return service == null ? Map.of() : service.spec().labels();
+  }
+
+  private static String containerOf(Task task, View view) {
+    return labelsOf(task, view)
+        .getOrDefault(GuestServices.CONTAINER_LABEL, Digests.containerId(task));
+  }
+
   private static String nameOf(Task task, View view) {
-    String guest = view.specOf(task).labels().get(GuestServices.LABEL);
+    String guest = labelsOf(task, view).get(GuestServices.LABEL);
     return guest == null || guest.isEmpty() ? view.nameOf(task) + "." + task.id() : guest;
   }
 
