@@ -146,6 +146,36 @@ class OneSocketTest {
   }
 
   @Test
+  void theNameOfAPlainContainerComesBeforeTheIdOfATaskElsewhereThatBeginsLikeIt() {
+    service("stranger", "w1", "app");
+    String id =
+        docker("ps", "-q", "--no-trunc", "--filter", "node=w1", "--filter", "name=stranger").ok();
+    String name = id.substring(0, 6);
+    assertThat(docker("inspect", "-f", "{{.Id}}", name).ok()).isEqualTo(id);
+    String plain = docker("run", "-d", "--name", name, "swarm4j/base", "sleep", "1000").ok();
+
+    assertThat(docker("inspect", "-f", "{{.Id}}", name).ok()).isEqualTo(plain);
+    docker("kill", name).ok();
+    docker("rm", name).ok();
+
+    assertThat(docker("inspect", "-f", "{{.Id}} {{.State.Status}}", name).ok())
+        .isEqualTo(id + " running");
+    docker("service", "rm", "stranger").ok();
+  }
+
+  @Test
+  void theNameOfANetworkOfTheEngineComesBeforeAnIdOfTheSwarmThatBeginsLikeIt() {
+    String id = docker("network", "create", "-d", "overlay", "wide").ok();
+    String name = id.substring(0, 6);
+    docker("network", "create", name).ok();
+
+    docker("network", "rm", name).ok();
+
+    assertThat(docker("network", "inspect", "-f", "{{.Name}}", name).ok()).isEqualTo("wide");
+    docker("network", "rm", name).ok();
+  }
+
+  @Test
   void containersOfOtherNodesAreServedAsWell() {
     service("far", "w1", "app");
     String id = docker("ps", "-q", "--filter", "node=w1").ok();

@@ -27,6 +27,9 @@ public final class NetworkLookup {
 
   private static final String BRIDGE = "bridge";
 
+  /** Length of the ids that lists show. */
+  private static final int SHORT_ID = 12;
+
   private NetworkLookup() {}
 
   /**
@@ -42,6 +45,12 @@ public final class NetworkLookup {
     }
     Network named = state.networkNamed(reference);
     return named == null ? BuiltInNetworks.find(reference) : named;
+  }
+
+  /** Whether a client names a network, or gives at least as much of its id as lists show. */
+  public static boolean isMeant(Network network, String reference) {
+    return network.name().equals(reference)
+        || (reference.length() >= SHORT_ID && network.id().toString().startsWith(reference));
   }
 
   private static @Nullable Network byId(State state, String text) {

@@ -137,7 +137,11 @@ public final class Guests {
   }
 
   private static @Nullable Network find(State state, String name) {
-    Network network = name.isEmpty() ? null : NetworkLookup.find(state, name);
+    Network network =
+        state.networks().stream()
+            .filter(each -> NetworkLookup.isMeant(each, name))
+            .findFirst()
+            .orElse(null);
     if (network == null || !network.spec().driver().equals("overlay")) {
       return null;
     } else if (!network.spec().attachable()) {

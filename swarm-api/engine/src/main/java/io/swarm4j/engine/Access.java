@@ -105,4 +105,15 @@ record Access(
   boolean isManager() {
     return seat.isManager();
   }
+
+  /**
+   * Whether the few characters with which an id of the swarm begins may mean something of the
+   * node's engine, which comes first: {@code db} is a name more often than the beginning of an id.
+   * Asks the engine then, and blocks for a second at most.
+   */
+  boolean mayMeanEngines(String kind, String reference) {
+    return engine != null
+        && reference.matches("[0-9a-zA-Z]{1,11}")
+        && engine.mayHave(kind, reference);
+  }
 }

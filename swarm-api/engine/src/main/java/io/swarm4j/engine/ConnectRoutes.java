@@ -12,7 +12,6 @@ import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -135,13 +134,10 @@ final class ConnectRoutes {
             + " remove the container, or create it on another network and use docker network connect");
   }
 
-  /** The network of the swarm that a client means, as far as this node knows. */
+  /** The overlay that a client means, as far as this node knows. */
   private @Nullable Network known(String reference) {
-    return access.seat().networks().stream()
-        .filter(each -> each.spec().driver().equals("overlay"))
-        .filter(each -> GuestPlaces.isNamed(each, reference))
-        .min(Comparator.comparing(each -> !each.name().equals(reference)))
-        .orElse(null);
+    Network network = NetworkRoutes.knownHere(access.seat(), reference);
+    return network != null && network.spec().driver().equals("overlay") ? network : null;
   }
 
   private ObjectNode container(Call call) {
@@ -161,7 +157,8 @@ final class ConnectRoutes {
   }
 
   private static boolean isTask(ObjectNode container) {
-    return container.at("/Config/Labels").has(EngineListing.TASK_LABEL);
+    JsonNode task = container.at("/Config/Labels").path(EngineListing.TASK_LABEL);
+    return task.isTextual() && name(container).endsWith("." + task.asText()); // else a copy of one
   }
 
   private static void requireDone(byte[] told, Network network) {

@@ -117,6 +117,9 @@ final class EngineOutlet implements Outlet {
     }
     try {
       Network found = access.member().networks().get(reference);
+      if (!found.name().equals(reference) && access.mayMeanEngines("networks", reference)) {
+        return false;
+      }
       // An engine has its own built-in ones, but services are meant to use those of the swarm.
       return !BuiltInNetworks.all().contains(found) || !request.query().get("scope", "").isEmpty();
     } catch (SwarmException unknown) {

@@ -7,7 +7,6 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Ip;
-import io.swarm4j.model.Network;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
@@ -55,11 +54,6 @@ record GuestPlaces(Access access, PerSwarm<GuestSweep> sweep) {
   private static @Nullable Ip address(JsonNode wanted) {
     String text = wanted.path("IPv4Address").asText("");
     return text.isEmpty() ? null : Ip.parse(text);
-  }
-
-  static boolean isNamed(Network network, String name) {
-    return network.name().equals(name)
-        || (!name.isEmpty() && network.id().toString().startsWith(name));
   }
 
   /** Waits for the task that stands for the container. */

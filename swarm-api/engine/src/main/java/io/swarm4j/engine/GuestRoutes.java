@@ -8,6 +8,7 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.network.NetworkLookup;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -113,14 +114,14 @@ final class GuestRoutes {
   private static void nameById(ObjectNode body, List<Network> networks) {
     for (Network network : networks) {
       if (body.path("HostConfig") instanceof ObjectNode host
-          && GuestPlaces.isNamed(network, host.path("NetworkMode").asText())) {
+          && NetworkLookup.isMeant(network, host.path("NetworkMode").asText())) {
         host.put("NetworkMode", network.id().toString());
       }
       if (body.at("/NetworkingConfig/EndpointsConfig") instanceof ObjectNode endpoints) {
         List<String> names = new ArrayList<>();
         endpoints.fieldNames().forEachRemaining(names::add);
         for (String name : names) {
-          if (GuestPlaces.isNamed(network, name)) {
+          if (NetworkLookup.isMeant(network, name)) {
             endpoints.set(network.id().toString(), endpoints.remove(name));
           }
         }

@@ -24,6 +24,9 @@ import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -124,6 +127,29 @@ final class LocalEngine implements AutoCloseable {
               answer.complete(newestHeard());
             });
     return answer;
+  }
+
+  /**
+   * Whether it has an object, or does not say within a second that it has none. Blocks.
+   *
+   * @param kind such as {@code containers}
+   * @param reference of letters and digits
+   */
+  boolean mayHave(String kind, String reference) {
+    String target = "/" + kind + "/" + reference + (kind.equals("containers") ? "/json" : "");
+    try {
+      return client
+              .ask("GET", target, new byte[0])
+              .toCompletableFuture()
+              .get(versionLimit.toMillis(), TimeUnit.MILLISECONDS)
+              .status()
+          != 404;
+    } catch (ExecutionException | TimeoutException silent) {
+      return true;
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
   }
 
   /** What it answers to a GET, an object. Fails if it answers anything else. */

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code /networks}. */
 final class NetworkRoutes {
-  /** Length of the ids that lists show. */
-  private static final int SHORT_ID = 12;
-
   private final Access access;
 
   NetworkRoutes(Access access) {
@@ -103,13 +100,9 @@ final class NetworkRoutes {
   /** A network that a node knows though it has no way to the swarm's state. */
   static @Nullable Network knownHere(NodeSeat seat, String reference) {
     return seat.networks().stream()
-        .filter(each -> each.name().equals(reference) || isShort(reference, each))
+        .filter(each -> NetworkLookup.isMeant(each, reference))
         .findFirst()
         .orElse(null);
-  }
-
-  private static boolean isShort(String reference, Network network) {
-    return reference.length() >= SHORT_ID && network.id().toString().startsWith(reference);
   }
 
   private Response inspect(Call call) {

@@ -45,7 +45,9 @@ record TaskContainers(View view, NodeId self, PerSwarm<ContainerIndex> index, Vi
     try {
       TaskContainers containers = of(access);
       Task task = containers.known(reference);
-      return task != null && !containers.isHere(task);
+      return task != null
+          && !containers.isHere(task)
+          && !access.mayMeanEngines("containers", reference);
     } catch (SwarmException unknown) {
       return false; // the engine may know it
     }

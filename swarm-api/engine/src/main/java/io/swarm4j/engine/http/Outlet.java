@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tells which requests another server answers, over the client's own connection: with bodies of any
  * size, streams, and connections that are taken over. Called on the connection's thread, which it
- * must not block.
+ * may hold up only rarely, and briefly.
  */
 @FunctionalInterface
 public interface Outlet {
