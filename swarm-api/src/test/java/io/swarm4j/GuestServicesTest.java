@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
@@ -48,6 +49,20 @@ class GuestServicesTest {
     sim.nodes().availability("w1", availability);
 
     stillHolds(guestOn("w1"));
+  }
+
+  @Test
+  void itStaysTheSameWhenItsEngineHasNamedTheContainer() {
+    sim.nodes().availability("w1", Availability.DRAIN);
+    Task guest = guestOn("w1");
+    var identity = new Guests.Identity(guest.serviceId(), "0123456789abcdef", "eager_euler");
+
+    sim.services().update("guest", identity::in);
+    sim.pass(A_WHILE);
+
+    stillHolds(guest);
+    assertThat(GuestServices.names(sim.services().get("guest").spec()))
+        .containsExactly("eager_euler", "0123456789ab");
   }
 
   @Test

@@ -147,6 +147,26 @@ class DockerRecoveryTest {
   }
 
   @Test
+  void aContainerThatSomebodyHasMadeFromTheSnapshotOfATaskIsLeftAlone() throws Exception {
+    TaskContext task = task();
+    live(task, End.STARTED);
+    host.docker("commit", container(task), "snapshot");
+    String copy = host.docker("create", "snapshot").strip(); // with the labels of the task
+    try {
+      for (int life = 0; life < 2; life++) { // beside the task, and after it
+        try (DockerRuntime next = open()) {
+          assertThat(await(next.recover())).hasSize(1 - life);
+        }
+      }
+
+      assertThat(containers()).singleElement().matches(copy::startsWith);
+    } finally {
+      host.docker("rm", "-f", copy);
+      host.docker("rmi", "snapshot");
+    }
+  }
+
+  @Test
   void containersOfAnotherNodeOnTheSameEngineAreLeftAlone() throws Exception {
     try (DockerRuntime other =
         DockerRuntime.builder(new RealTime(), OWNER + "-other")

@@ -150,10 +150,27 @@ class KernelConnectTest extends OnKernelPlane {
   }
 
   @Test
+  void aContainerKeepsItsPlaceWhenOneFromItsSnapshotComesAndGoes() {
+    page("run -d --name proxy --hostname front --network desk");
+    ok("commit proxy snapshot");
+
+    ok("run --rm snapshot true");
+    ok("rmi snapshot");
+    run(placed("newer", "w2", "desk")); // by which the node has heard all that came before
+
+    assertThat(called("newer")).isEqualTo("newer-1");
+    assertThat(calling("proxy")).isEqualTo("front");
+    remove("newer");
+  }
+
+  @Test
   void aContainerLeavesOneOfTwoNetworksAndKeepsTheOther() {
     page("run -d --name proxy --network local");
     ok("network connect desk proxy");
-    ok("network connect hall proxy");
+    ok(
+        "network connect "
+            + swarm.networks().get("hall").id().toString().substring(0, 12)
+            + " proxy");
     assertThat(called("desk-page")).isEqualTo("desk-page-1");
     assertThat(called("hall-page")).isEqualTo("hall-page-1");
 

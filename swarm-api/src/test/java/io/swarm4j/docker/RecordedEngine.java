@@ -150,6 +150,8 @@ final class RecordedEngine implements AutoCloseable {
 
   private JsonNode containers() {
     JsonNode list = read("containers.json");
+    String task = list.at("/0/Labels/io.swarm4j.task").asText();
+    ((ObjectNode) list.get(0)).putArray("Names").add("/web.1." + task); // as a runtime names it
     if (is29()) {
       list.get(0).withObject("/Health").put("Status", "none").put("FailingStreak", 0);
     }

@@ -147,6 +147,16 @@ class ServersTest {
           .noneMatch(name -> name.startsWith("swarm4j-"));
       docker.run("run", "-d", "--name", "late", BASE, "sleep", "1000").ok();
       docker.run("network", "connect", "back", "late").ok();
+      String late = docker.run("ps", "-lq", "--no-trunc").ok();
+      assertThat(
+              one.swarm()
+                  .await(
+                      view ->
+                          view.services().stream()
+                              .anyMatch(each -> each.spec().labels().containsValue(late)),
+                      LONG))
+          .as("the leader hears of its id")
+          .isTrue();
       assertThat(docker.run("exec", "late", "sh", "-c", call).ok()).startsWith("web-1");
       docker.run("network", "disconnect", "back", "late").ok();
       docker.run("network", "disconnect", "bridge", "late").ok(); // the engine's own

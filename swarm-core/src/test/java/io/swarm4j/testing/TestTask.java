@@ -42,6 +42,7 @@ public final class TestTask {
   private int slot = 1;
   private NameResolver names = NameResolver.NONE;
   private ResourceRequirements resources = ResourceRequirements.NONE;
+  private Map<String, String> labels = Map.of();
   private EndpointSpec endpoint = EndpointSpec.NONE;
   private List<GenericResource> assigned = List.of();
   private final List<NetworkAttachmentSpec> networks = new ArrayList<>();
@@ -140,6 +141,12 @@ public final class TestTask {
     return this;
   }
 
+  /** The labels of its service. */
+  public TestTask labels(Map<String, String> ofService) {
+    labels = ofService;
+    return this;
+  }
+
   /** The finished task. */
   public TaskContext context() {
     Task task =
@@ -157,6 +164,7 @@ public final class TestTask {
     ServiceSpec service =
         ServiceSpec.builder()
             .name("test")
+            .labels(labels)
             .endpoint(endpoint)
             .task(
                 TaskSpec.builder()

@@ -13,13 +13,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Goes through what earlier lives of a runtime have left on its engine: what runs, or has ended by
- * itself, is taken over, all else removed. Can be repeated until it comes to its end; for one
- * thread at a time.
+ * itself, is taken over, all else of theirs removed. Can be repeated until it comes to its end; for
+ * one thread at a time.
  */
 final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
@@ -38,35 +39,32 @@ final class Adoption {
   Adoption carryOut() {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());
     for (Container found : runtime.onEngine().all()) {
-      GuestContainer guest = runtime.guest(found.getId(), found.getLabels());
-      if (guest != null) {
-        guests.put(guest.task(), guest);
-        guest.look();
-        continue;
-      }
-      Optional<TaskId> task = runtime.onEngine().task(found);
-      boolean known = task.isPresent() && kept.contains(task.get());
-      if (known || runtime.knows(found.getId()) || removals.containsKey(found.getId())) {
-        continue; // of this life, or seen to before an interruption
-      }
-      if (task.isPresent() && adopt(task.get(), found.getId())) {
-        kept.add(task.get());
+      TaskId task = runtime.onEngine().task(found).orElse(null);
+      if (task == null) {
+        Optional.ofNullable(GuestLabels.task(found.getLabels()))
+            .ifPresent(each -> takeGuest(each, null));
+      } else if (kept.contains(task)
+          || runtime.knows(found.getId())
+          || removals.containsKey(found.getId())) {
+        LOG.trace("container={} is of this life, or was seen to before", found.getId());
+      } else if (adopt(task, found.getId())) {
+        kept.add(task);
       } else {
         String name = ContainerNames.shown(found.getNames()[0]);
-        removals.put(
-            found.getId(),
-            runtime.removals().remove(found.getId(), task.orElse(null), name).tried());
+        removals.put(found.getId(), runtime.removals().remove(found.getId(), task, name).tried());
       }
     }
     if (runtime.kernel() != null) {
       new GuestEndpoints(runtime.engine())
-          .added()
-          .forEach(
-              (task, id) ->
-                  guests.computeIfAbsent(task, first -> runtime.addedGuest(id, task)).look());
+          .added(found -> runtime.onEngine().task(found).isPresent())
+          .forEach(this::takeGuest);
     }
     runtime.files().deleteAllBut(kept);
     return this;
+  }
+
+  private void takeGuest(TaskId task, @Nullable String addedTo) {
+    guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).look();
   }
 
   /** What was taken over, once the removal of all else has been tried. */

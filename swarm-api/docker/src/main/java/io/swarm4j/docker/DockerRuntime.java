@@ -168,20 +168,13 @@ public final class DockerRuntime implements Runtime {
     return GuestLabels.of(owner, guest.task());
   }
 
-  /** The task that a container of somebody else's making belongs to; null if it is none. */
-  @Nullable GuestContainer guest(String id, @Nullable Map<String, String> labels) {
-    TaskId task = GuestLabels.task(labels);
-    if (task == null) {
-      return null;
-    }
-    GuestContainer known = guests.get(task);
-    return known == null ? host(new GuestContainer(task, id, false, this)) : known;
-  }
-
-  /** The task for a network that such a container was connected to later. */
-  GuestContainer addedGuest(String id, TaskId task) {
-    GuestContainer known = guests.get(task);
-    return known == null ? host(new GuestContainer(task, id, true, this)) : known;
+  /**
+   * The task of a container of somebody else's making that was found on the engine.
+   *
+   * @param addedTo the container, if it was connected to the task's network after its creation
+   */
+  GuestContainer guest(TaskId task, @Nullable String addedTo) {
+    return guests.computeIfAbsent(task, first -> new GuestContainer(task, addedTo, this));
   }
 
   // --- recovery ----------------------------------------------------------------------------------
@@ -217,11 +210,11 @@ public final class DockerRuntime implements Runtime {
         TaskId task = GuestLabels.task(actor.getAttributes());
         GuestContainer guest = task == null ? null : guests.get(task);
         if (guest != null) {
-          guest.heard(id, action);
+          guest.heard(action);
         }
         guests.values().stream()
             .filter(each -> each.wasAddedTo(id))
-            .forEach(each -> each.heard(id, action));
+            .forEach(each -> each.heard(action));
         return;
       }
       switch (action) {

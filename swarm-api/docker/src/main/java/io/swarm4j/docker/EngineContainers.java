@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,7 @@ final class EngineContainers {
     this.socket = socket;
   }
 
-  /** All containers of the owner, whatever their state. */
+  /** All containers with the owner's label, whatever their state; the newest first. */
   List<Container> all() {
     return engine
         .calls()
@@ -263,9 +264,26 @@ final class EngineContainers {
     return words.toString();
   }
 
-  /** The task that a container runs; empty if its labels do not tell. */
+  /**
+   * The task that a container runs; empty for that of somebody else. Labels alone do not tell,
+   * since {@code docker commit} and tools that copy containers hand them on.
+   */
   Optional<TaskId> task(Container found) {
-    return ContainerLabels.task(owner, found.getLabels());
+    boolean hasPlaceOfTask =
+        GuestLabels.task(found.getLabels()) == null && GuestEndpoints.isOnOverlay(found);
+    return ContainerLabels.task(owner, found.getLabels())
+        .filter(
+            task ->
+                hasPlaceOfTask
+                    || Stream.of(found.getNames()).anyMatch(name -> name.endsWith("." + task)));
+  }
+
+  /** The id of the container that was made for a guest; later ones are copies of it. */
+  Optional<String> findGuest(TaskId task) {
+    return all().stream()
+        .filter(found -> task.equals(GuestLabels.task(found.getLabels())) && task(found).isEmpty())
+        .map(Container::getId)
+        .reduce((newer, older) -> older);
   }
 
   /**

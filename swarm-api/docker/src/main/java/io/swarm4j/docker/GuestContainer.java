@@ -63,13 +63,13 @@ final class GuestContainer implements Container {
   /**
    * One that was found on the engine.
    *
-   * @param added whether the container was connected to the task's network after its creation
+   * @param addedTo the container, if it was connected to the task's network after its creation
    */
-  GuestContainer(TaskId task, String id, boolean added, DockerRuntime runtime) {
-    this.added = added;
+  GuestContainer(TaskId task, @Nullable String addedTo, DockerRuntime runtime) {
+    this.added = addedTo != null;
     this.task = task;
     this.context = null;
-    this.id = id;
+    this.id = addedTo;
     this.runtime = runtime;
   }
 
@@ -92,7 +92,7 @@ final class GuestContainer implements Container {
 
   @Override
   public CompletionStage<ContainerStatus> start() {
-    runtime.loop().schedule(PATIENCE, this::endIfAbsent);
+    runtime.loop().schedule(PATIENCE, () -> runtime.work().execute(this::endIfAbsent));
     return CompletableFuture.completedFuture(
         new ContainerStatus(task.toString(), 0, null, List.of()));
   }
@@ -106,10 +106,24 @@ final class GuestContainer implements Container {
     }
   }
 
+  /** Its container may wait a long time for its start, of which alone the engine tells. */
   private void endIfAbsent() {
-    if (id == null) {
-      end("no container was made for it");
+    try {
+      if (container() == null) {
+        end("no container was made for it");
+      }
+    } catch (RuntimeException unknown) {
+      LOG.debug("the container of task={} is looked for again", task, unknown);
+      runtime.loop().schedule(PATIENCE, () -> runtime.work().execute(this::endIfAbsent));
     }
+  }
+
+  /** The id of its container; null if there is none yet. Blocks. */
+  private @Nullable String container() {
+    if (id == null) {
+      runtime.onEngine().findGuest(task).ifPresent(found -> id = found);
+    }
+    return id;
   }
 
   private void end(String why) {
@@ -120,28 +134,31 @@ final class GuestContainer implements Container {
     return added && container.equals(id);
   }
 
-  /** The engine tells of the container. */
-  void heard(String container, String action) {
-    id = container;
-    if (action.equals("destroy")) {
-      end("");
-    } else if (action.equals("start")) {
-      runtime.work().execute(this::look);
+  /** The engine tells of its container, or of a copy that has the same labels. */
+  void heard(String action) {
+    if (action.equals("start") || action.equals("destroy")) {
+      runtime.work().execute(() -> look(action.equals("destroy")));
     }
   }
 
   /** Lets it reach services by their addresses if it runs, and ends with it if it is gone. */
   void look() {
-    String present = id;
+    look(false);
+  }
+
+  private void look(boolean wasMade) {
     try {
+      String present = container();
       if (present != null) {
         follow(present);
+      } else if (wasMade) {
+        end("");
       }
     } catch (RuntimeException failure) {
       if (EngineFailures.isNotFound(failure)) {
         end("");
       } else {
-        LOG.debug("container={} is looked at again with the next event", present, failure);
+        LOG.debug("container={} is looked at again with the next event", id, failure);
       }
     }
   }
@@ -208,7 +225,7 @@ final class GuestContainer implements Container {
   }
 
   private synchronized void leave() {
-    String present = id;
+    String present = container();
     if (present != null) {
       new GuestEndpoints(runtime.engine())
           .disconnect(present, own(runtime.onEngine().inspect(present)));

@@ -14,10 +14,10 @@ import io.swarm4j.model.TaskId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,20 +36,20 @@ final class GuestEndpoints {
   }
 
   /** The task of each place that was added to a container, with that one's id. */
-  Map<TaskId, String> added() {
+  Map<TaskId, String> added(Predicate<Container> isTask) {
     Map<TaskId, String> found = new LinkedHashMap<>();
     for (Container each : engine.calls().listContainersCmd().withShowAll(true).exec()) {
-      ContainerNetworkSettings settings = each.getNetworkSettings();
-      Map<String, String> labels = Objects.requireNonNullElse(each.getLabels(), Map.of());
-      boolean isTask =
-          labels.containsKey(ContainerLabels.OWNER) && GuestLabels.task(labels) == null;
-      if (!isTask
-          && settings != null
-          && settings.getNetworks().keySet().stream().anyMatch(GuestEndpoints::isOfSwarm)) {
+      if (isOnOverlay(each) && !isTask.test(each)) {
         tasksOf(each.getId()).forEach(task -> found.put(task, each.getId()));
       }
     }
     return found;
+  }
+
+  static boolean isOnOverlay(Container container) {
+    ContainerNetworkSettings settings = container.getNetworkSettings();
+    return settings != null
+        && settings.getNetworks().keySet().stream().anyMatch(GuestEndpoints::isOfSwarm);
   }
 
   private List<TaskId> tasksOf(String container) {

@@ -1,0 +1,135 @@
+package io.swarm4j.docker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Ip;
+import io.swarm4j.testing.DockerHosts;
+import io.swarm4j.testing.DockerHosts.Host;
+import io.swarm4j.testing.TestTask;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The task that stands for a client's container waits for that one's creation, not its start. */
+@Tag("docker")
+@Timeout(120)
+class GuestContainerTest {
+  @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
+
+  private final Host host = HOSTS.host(0);
+  private final ImpatientTime time = new ImpatientTime();
+
+  /** Real time, but what is planned for a minute ahead happens when the test says so. */
+  private static final class ImpatientTime implements Time {
+    private final Time real = new RealTime();
+    private final Queue<Runnable> later = new ConcurrentLinkedQueue<>();
+
+    @Override
+    public Instant now() {
+      return real.now();
+    }
+
+    @Override
+    public Chance newChance() {
+      return real.newChance();
+    }
+
+    @Override
+    public ThreadFactory newThreads(String name) {
+      return real.newThreads(name);
+    }
+
+    @Override
+    public Loop newLoop(String name) {
+      Loop loop = real.newLoop(name);
+      return new Loop() {
+        @Override
+        public Timer schedule(Duration delay, Runnable task) {
+          if (!delay.equals(Duration.ofMinutes(1))) {
+            return loop.schedule(delay, task);
+          }
+          later.add(task);
+          return Timer.NONE;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+          loop.execute(task);
+        }
+
+        @Override
+        public Instant now() {
+          return loop.now();
+        }
+
+        @Override
+        public boolean isCurrent() {
+          return loop.isCurrent();
+        }
+
+        @Override
+        public void close() {
+          loop.close();
+        }
+      };
+    }
+  }
+
+  private static Container started(DockerRuntime runtime) {
+    Container guest =
+        runtime.create(
+            TestTask.of(ContainerSpec.of("swarm4j/base"))
+                .labels(Map.of(GuestServices.LABEL, ""))
+                .context());
+    guest.prepare().thenCompose(done -> guest.start()).toCompletableFuture().join();
+    return guest;
+  }
+
+  @Test
+  void afterAMinuteOnlyTheTaskEndsWhoseContainerWasNeverCreated() {
+    try (DockerRuntime runtime =
+        DockerRuntime.builder(time, "guests").engine(EngineAddress.of(host.uri())).build()) {
+      Container created = started(runtime);
+      Container forgotten = started(runtime);
+      String id =
+          host.docker(
+                  "create",
+                  "-l",
+                  ContainerLabels.OWNER + "=guests",
+                  "-l",
+                  GuestServices.LABEL + "=" + created.task(),
+                  "swarm4j/base",
+                  "sleep",
+                  "1000")
+              .strip();
+
+      time.later.forEach(Runnable::run);
+
+      assertThat(forgotten.exit().toCompletableFuture().join().message())
+          .isEqualTo("no container was made for it");
+      CompletableFuture<Ip> runs = new CompletableFuture<>();
+      created.onAddress(runs::complete);
+      host.docker("start", id);
+      runs.join();
+      assertThat(created.exit().toCompletableFuture()).isNotDone();
+      host.docker("rm", "-f", id);
+      assertThat(created.exit().toCompletableFuture().join().message()).isEmpty();
+    }
+  }
+}
