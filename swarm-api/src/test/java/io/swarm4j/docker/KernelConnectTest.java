@@ -163,6 +163,28 @@ class KernelConnectTest extends OnKernelPlane {
     remove("newer");
   }
 
+  private static void awaitUnknown(String name) {
+    in("desk-page", 1, AWAIT.formatted("! dig +short " + name + " > /dev/null"));
+  }
+
+  @Test
+  void aContainerIsFoundAtItsAddressOnTheOverlayWhileItRunsAndByThePresentName() {
+    page("create --name former --hostname front --network desk");
+    ok("network connect local former"); // which its engine lists first
+    ok("start former");
+    assertThat(calling("former")).isEqualTo("front");
+
+    ok("rename former proxy");
+    awaitUnknown("former");
+    assertThat(in("desk-page", 1, "dig +short proxy")).startsWith("10.0.19.");
+
+    ok("stop -t 0 proxy");
+    awaitUnknown("proxy");
+    assertThat(ok("network prune -f")).doesNotContain("swarm4j");
+    ok("start proxy");
+    assertThat(calling("proxy")).isEqualTo("front");
+  }
+
   @Test
   void aContainerLeavesOneOfTwoNetworksAndKeepsTheOther() {
     page("run -d --name proxy --network local");

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What runs one task, in whichever way: a container, a process, a piece of Java code.
@@ -71,6 +72,12 @@ public interface Container {
    * #start}: at once if it is known, and with each change.
    */
   default void onAddress(Consumer<Ip> listener) {}
+
+  /**
+   * Hears, on any thread, of a program that others stop and start while its task goes on: its exit
+   * code while it stands still, and null once it runs again.
+   */
+  default void onStandstill(Consumer<@Nullable Integer> listener) {}
 
   /**
    * Hears, on any thread, of each TCP port that it listens on: at once of those that are open, and

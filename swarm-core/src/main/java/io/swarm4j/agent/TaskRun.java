@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -189,17 +190,25 @@ final class TaskRun {
 
   private void followAddress(Container present) {
     present.onAddress(address -> loop.execute(() -> reachedAt(address)));
+    present.onStandstill(code -> loop.execute(() -> amend(running -> running.withExitCode(code))));
   }
 
   private void reachedAt(Ip address) {
-    ContainerStatus running = status.container();
     Assignment latest = assignment;
-    if (running == null || latest == null || gone || status.state().isTerminal()) {
+    if (latest != null) {
+      boolean attached =
+          latest.task().attachments().stream().anyMatch(each -> each.address().equals(address));
+      amend(running -> running.withAddress(attached ? null : address));
+    }
+  }
+
+  /** Tells news of the container of a task that has not ended. */
+  private void amend(UnaryOperator<ContainerStatus> change) {
+    ContainerStatus running = status.container();
+    if (running == null || gone || status.state().isTerminal()) {
       return;
     }
-    boolean attached =
-        latest.task().attachments().stream().anyMatch(each -> each.address().equals(address));
-    ContainerStatus now = running.withAddress(attached ? null : address);
+    ContainerStatus now = change.apply(running);
     if (!now.equals(running)) {
       status = status.withContainer(now);
       agent.changed(this);
@@ -208,19 +217,7 @@ final class TaskRun {
 
   /** Code may open a port that nothing declares, after it counts as running. */
   private void followPorts(Container present) {
-    present.onPort(port -> loop.execute(() -> listensOn(port)));
-  }
-
-  private void listensOn(int port) {
-    ContainerStatus running = status.container();
-    if (running == null || gone || status.state().isTerminal()) {
-      return;
-    }
-    ContainerStatus now = running.withExposedPort(port);
-    if (!now.equals(running)) {
-      status = status.withContainer(now);
-      agent.changed(this);
-    }
+    present.onPort(port -> loop.execute(() -> amend(running -> running.withExposedPort(port))));
   }
 
   private void prepared() {

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,11 +26,14 @@ public final class GuestServices {
    * host name unless it was given one. None for other services.
    */
   public static List<String> names(ServiceSpec spec) {
-    String id = spec.labels().get(CONTAINER_LABEL);
+    String id = spec.labels().getOrDefault(CONTAINER_LABEL, "");
     String name = spec.labels().get(LABEL);
-    return id == null || name == null
-        ? List.of()
-        : List.of(name, id.substring(0, Math.min(SHORT_ID, id.length())));
+    if (name == null) {
+      return List.of();
+    }
+    return Stream.of(name, id.substring(0, Math.min(SHORT_ID, id.length())))
+        .filter(each -> !each.isEmpty())
+        .toList();
   }
 
   /** Whether a service stands for such a container. */

@@ -113,6 +113,11 @@ public record TaskStatus(
 
     /** The same once it has ended. */
     public ContainerStatus ended(int code) {
+      return withExitCode(code);
+    }
+
+    /** The same with another exit code; null while it runs. */
+    public ContainerStatus withExitCode(@Nullable Integer code) {
       return new ContainerStatus(id, pid, code, exposedPorts, address, payloads);
     }
 

@@ -52,6 +52,8 @@ final class GuestContainer implements Container {
   private volatile boolean added;
   private volatile @Nullable Attachments networks;
   private volatile @Nullable Ip address;
+  private volatile @Nullable Integer exitCode;
+  private volatile Consumer<@Nullable Integer> onStandstill = news -> {};
   private volatile Consumer<Ip> onAddress = news -> {};
 
   GuestContainer(TaskContext context, DockerRuntime runtime) {
@@ -106,6 +108,12 @@ final class GuestContainer implements Container {
     }
   }
 
+  @Override
+  public void onStandstill(Consumer<@Nullable Integer> listener) {
+    onStandstill = listener;
+    listener.accept(exitCode);
+  }
+
   /** Its container may wait a long time for its start, of which alone the engine tells. */
   private void endIfAbsent() {
     try {
@@ -136,7 +144,7 @@ final class GuestContainer implements Container {
 
   /** The engine tells of its container, or of a copy that has the same labels. */
   void heard(String action) {
-    if (action.equals("start") || action.equals("destroy")) {
+    if (List.of("start", "die", "destroy").contains(action)) {
       runtime.work().execute(() -> look(action.equals("destroy")));
     }
   }
@@ -169,9 +177,15 @@ final class GuestContainer implements Container {
     int pid = Objects.requireNonNullElse(found.getState().getPid(), 0);
     Set<String> own = own(found);
     KernelNetworking kernel = runtime.kernel();
+    exitCode =
+        pid == 0
+            ? Math.toIntExact(Objects.requireNonNullElse(found.getState().getExitCodeLong(), 0L))
+            : null;
+    onStandstill.accept(exitCode);
     if (!added || kernel == null) {
       runtime.networking().adopted(task, pid, own);
-      Ip now = runtime.onEngine().address(found);
+      // On overlays it has the task's addresses, whatever networks of the engine it is on, too.
+      Ip now = kernel == null ? runtime.onEngine().address(found) : null;
       if (now != null) {
         address = now;
         onAddress.accept(now);

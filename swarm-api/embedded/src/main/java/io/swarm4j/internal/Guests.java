@@ -95,6 +95,9 @@ public final class Guests {
   public record Identity(ServiceId service, String container, String name) {
     /** The spec of that service with it, for which no task is replaced. */
     public ServiceSpec in(ServiceSpec spec) {
+      if (!spec.labels().getOrDefault(GuestServices.CONTAINER_LABEL, container).equals(container)) {
+        return spec; // a copy of the container, which has its labels
+      }
       Map<String, String> labels = new LinkedHashMap<>(spec.labels());
       labels.put(GuestServices.LABEL, name);
       labels.put(GuestServices.CONTAINER_LABEL, container);
@@ -168,8 +171,7 @@ public final class Guests {
         NetworkAttachmentSpec before =
             places.getOrDefault(network.id(), NetworkAttachmentSpec.of(network.id().toString()));
         List<String> names =
-            Stream.of(
-                    before.aliases(), List.of(guest.name().replaceFirst("^/", "")), wish.aliases())
+            Stream.of(before.aliases(), wish.aliases())
                 .flatMap(List::stream)
                 .filter(each -> !each.isEmpty() && HostNames.isValid(each))
                 .distinct()
@@ -191,7 +193,7 @@ public final class Guests {
     return ServiceSpec.of(name, guest.image())
         .withTask(task)
         .withEndpoint(new EndpointSpec(EndpointSpec.EndpointMode.DNSRR, List.of()))
-        .withLabels(Map.of(GuestServices.LABEL, guest.name()));
+        .withLabels(Map.of(GuestServices.LABEL, guest.name().replaceFirst("^/", "")));
   }
 
   /** Notes what a container is called; does nothing if it is not one of that node. */

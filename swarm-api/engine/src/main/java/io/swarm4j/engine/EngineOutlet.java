@@ -87,6 +87,7 @@ final class EngineOutlet implements Outlet {
       case "exec" -> sessions.knows(path.get(1));
       case "containers" ->
           path.equals(GuestRoutes.CREATE)
+              || GuestRoutes.isRename(path)
               || (!path.equals(CONTAINERS)
                   && !ALL.contains(path.get(1))
                   && TaskContainers.isElsewhere(access, path.get(1)));
@@ -100,6 +101,8 @@ final class EngineOutlet implements Outlet {
       return false;
     }
     return path.equals(GuestRoutes.CREATE)
+        || GuestRoutes.isRename(path)
+        || path.equals(List.of("networks", "prune"))
         || (path.get(0).equals("networks") && ConnectRoutes.isOne(path))
         || (path.get(0).equals("networks")
             && request.method().equals("GET")

@@ -6,6 +6,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
@@ -91,6 +92,18 @@ record GuestPlaces(Access access, PerSwarm<GuestSweep> sweep) {
     access
         .seat()
         .identify(new Guests.Identity(service, container.path("Id").asText(), name(container)));
+  }
+
+  /** The same for all places that a container has. */
+  void identify(ObjectNode container) {
+    View view = access.local().knownView();
+    for (JsonNode id :
+        container.findValues(GuestServices.LABEL)) { // a label, and options of places
+      Task task = view.task(TaskId.parse(id.asText()));
+      if (task != null) {
+        identify(task.serviceId(), container);
+      }
+    }
   }
 
   static String name(ObjectNode container) {

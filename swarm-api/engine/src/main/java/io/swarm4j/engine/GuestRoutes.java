@@ -14,11 +14,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * {@code POST /containers/create} on a node with an engine: a container that is to be on attachable
- * networks of the swarm gets its addresses there, all others are the engine's alone.
+ * networks of the swarm gets its addresses there, all others are the engine's alone. Also renames.
  */
 final class GuestRoutes {
   static final List<String> CREATE = List.of("containers", "create");
@@ -36,7 +37,31 @@ final class GuestRoutes {
   }
 
   void addTo(Routes routes) {
-    routes.later("POST", "/containers/create", this::create);
+    routes
+        .later("POST", "/containers/create", this::create)
+        .later("POST", "/containers/{id}/rename", this::rename);
+  }
+
+  /** Whether a path is that for the renaming of a container. */
+  static boolean isRename(List<String> path) {
+    return path.size() == 3 && path.get(0).equals("containers") && path.get(2).equals("rename");
+  }
+
+  /** The swarm's names follow. */
+  private CompletionStage<Response> rename(Call call) {
+    return engine
+        .answer(call)
+        .thenCompose(
+            answer ->
+                answer.status() != 204
+                    ? CompletableFuture.completedFuture(answer)
+                    : engine
+                        .read(
+                            "/containers/"
+                                + call.query().get("name", "").replaceFirst("^/", "")
+                                + "/json")
+                        .thenAccept(places::identify)
+                        .handle((told, removedMeanwhile) -> answer));
   }
 
   private static List<String> nameServers(ObjectNode body) {

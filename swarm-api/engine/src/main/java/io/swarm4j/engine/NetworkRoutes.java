@@ -7,6 +7,7 @@ import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Fields;
+import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.NetworkJson;
 import io.swarm4j.model.BuiltInNetworks;
@@ -17,6 +18,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.network.NetworkLookup;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -191,13 +193,26 @@ final class NetworkRoutes {
     CompletionStage<ObjectNode> theirs =
         engine == null
             ? CompletableFuture.completedFuture(Json.object())
-            : LocalEngine.orIfSilent(engine.read(call), Json.object());
+            : LocalEngine.orIfSilent(engine.read(sparingOurs(call)), Json.object());
     return theirs
         .thenCompose(
             answer ->
                 removeUnused(swarm, network -> isWanted(network, filters, before))
                     .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
         .thenApply(Answers::json);
+  }
+
+  /**
+   * The engine counts the networks that stand for the swarm's as unused while their containers are
+   * stopped. It spares only what has all labels that are named, so none is added to the client's.
+   */
+  private static Call sparingOurs(Call call) {
+    Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));
+    filters.putIfAbsent("label!", Set.of(KernelDocker.NETWORK_LABEL));
+    return new Call(
+        call.request().withParameter("filters", FilterJson.write(filters)),
+        call.version(),
+        call.variables());
   }
 
   private static @Nullable Instant before(Filters filters, Instant now) {

@@ -5,6 +5,7 @@ import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.util.Map;
 
 /**
@@ -44,9 +45,11 @@ public enum MemberNames {
     return "started".equals(labels.get(LABEL)) ? STARTED : READY;
   }
 
-  /** Whether a task is found. */
+  /** Whether a task is found; not that of a client's container while that is stopped. */
   boolean include(Task task) {
+    ContainerStatus container = task.status().container();
     return task.isDesiredAlive()
+        && (container == null || container.exitCode() == null)
         && (this == READY
             ? task.status().isReady()
             : (task.state() == TaskState.STARTING || task.state() == TaskState.RUNNING)

@@ -72,8 +72,16 @@ public final class PeerClient implements AutoCloseable {
    * Sends a GET, and the lines of what is answered on to a client for as long as they come: each as
    * a whole, so that others may write lines to it, too.
    *
-   * @param edit gives what is sent for a line
    * @return completes when no more comes; fails if the answer is not 200, or breaks off
+   */
+  public CompletionStage<@Nullable Void> stream(String target, Sink sink) {
+    return stream(target, UnaryOperator.identity(), sink);
+  }
+
+  /**
+   * The same with lines that may be changed on their way.
+   *
+   * @param edit gives what is sent for a line
    */
   public CompletionStage<@Nullable Void> stream(
       String target, UnaryOperator<byte[]> edit, Sink sink) {
