@@ -163,6 +163,26 @@ class KernelConnectTest extends OnKernelPlane {
     remove("newer");
   }
 
+  /** As Ansible and Watchtower do with each container that they create. */
+  @Test
+  void aContainerThatDoesNotRunLeavesANetworkThatItWasCreatedOnAndComesBack() {
+    page("create --name proxy --hostname front --network desk --ip 10.0.19.77");
+    ok("network disconnect desk proxy");
+    ok("network connect --ip 10.0.19.77 --alias gate desk proxy");
+    ok("start proxy");
+    assertThat(called("desk-page")).isEqualTo("desk-page-1");
+    assertThat(calling("gate")).isEqualTo("front");
+    assertThat(ok("inspect -f {{.HostConfig.Dns}} proxy"))
+        .as("as its client has asked")
+        .isEqualTo("[]");
+
+    ok("stop -t 0 proxy");
+    ok("network disconnect desk proxy");
+    ok("network connect hall proxy");
+    ok("start proxy");
+    assertThat(called("hall-page")).as("though its name server is gone").isEqualTo("hall-page-1");
+  }
+
   private static void awaitUnknown(String name) {
     in("desk-page", 1, AWAIT.formatted("! dig +short " + name + " > /dev/null"));
   }
@@ -214,7 +234,7 @@ class KernelConnectTest extends OnKernelPlane {
     assertThat(called("hall-page")).isEqualTo("hall-page-1");
     assertThat(calling("proxy")).isEqualTo("front");
     assertThat(refused("network disconnect hall proxy"))
-        .contains("proxy was created on network hall", "remove the container");
+        .contains("proxy was created on network hall", "stop it first");
     ok("network disconnect desk proxy");
     assertThat(called("hall-page")).isEqualTo("hall-page-1");
   }

@@ -17,6 +17,9 @@ public final class GuestServices {
   /** Has the id of the container, once its engine has made it. */
   public static final String CONTAINER_LABEL = LABEL + ".container";
 
+  /** A label of the container: the name server that its node has put before the client's own. */
+  public static final String SERVER_LABEL = LABEL + ".dns";
+
   private static final int SHORT_ID = 12;
 
   private GuestServices() {}

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
@@ -15,6 +17,7 @@ import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.docker.EngineConnection.Answer;
 import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
@@ -23,6 +26,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -193,10 +197,19 @@ final class GuestContainer implements Container {
     } else if (own.isEmpty() || exit.isDone()) {
       end("its container has left the network");
     } else {
-      String[] servers = Objects.requireNonNullElse(found.getHostConfig().getDns(), new String[0]);
-      return kernel.joined(task, pid, own, List.of(servers));
+      return kernel.joined(task, pid, own, serverOfNode(found));
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** The name server that the container was given at its creation; null if none. */
+  private static @Nullable Ip serverOfNode(InspectContainerResponse container) {
+    Map<String, String> labels = container.getConfig().getLabels();
+    String server = labels == null ? null : labels.get(GuestServices.SERVER_LABEL);
+    String[] asked = container.getHostConfig().getDns();
+    return server != null && asked != null && List.of(asked).contains(server)
+        ? Ip.parse(server)
+        : null;
   }
 
   private Set<String> own(InspectContainerResponse container) {

@@ -56,14 +56,15 @@ final class GuestRequest {
     }
     JsonNode own = host.path("Dns");
     // The swarm's server leaves other names to the container's own, if it knows of them.
+    ObjectNode all = body.withObject("/Labels");
     boolean known =
         !networks.endpoints().isEmpty() && task.service().task().container().dns() != null;
     if ((own.isEmpty() || known) && !networks.nameservers().isEmpty()) {
       ArrayNode servers = host.putArray("Dns");
       networks.nameservers().forEach(servers::add);
       own.forEach(servers::add);
+      all.put(GuestServices.SERVER_LABEL, networks.nameservers().get(0));
     }
-    ObjectNode all = body.withObject("/Labels");
     labels.forEach(all::put);
     return JSON.writeValueAsBytes(body);
   }

@@ -137,12 +137,12 @@ final class KernelNetworking implements ContainerNetworking {
    * @return completes once the container finds services there, if it runs
    */
   synchronized CompletionStage<Void> joined(
-      TaskId task, long pid, Set<String> names, List<String> nameServers) {
+      TaskId task, long pid, Set<String> names, @Nullable Ip server) {
     used.put(task, new TreeSet<>(names));
     return pid == 0
         ? CompletableFuture.completedFuture(null)
         : node.thenCompose(
-            present -> present.joined(task, NetworkNamespace.ofProcess(pid), nameServers));
+            present -> present.joined(task, NetworkNamespace.ofProcess(pid), server));
   }
 
   /** Comes before a container that may go on running loses the networks of a task. Blocks. */

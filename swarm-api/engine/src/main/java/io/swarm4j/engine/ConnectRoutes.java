@@ -12,7 +12,9 @@ import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -57,27 +59,37 @@ final class ConnectRoutes {
       requireConnectable(container, known);
     }
     JsonNode settings = Json.object(call.request().body()).path("EndpointConfig");
+    return connect(container, reference, settings.isObject() ? settings : Json.object())
+        ? CompletableFuture.completedFuture(Answers.done())
+        : engine.answer(call);
+  }
+
+  /** Returns false if the swarm has no such network. */
+  private boolean connect(ObjectNode container, String reference, JsonNode settings) {
     Guests.Wish wish =
         GuestPlaces.wish(reference, settings, container.at("/Config/Hostname").asText());
     String image = container.at("/Config/Image").asText("none");
     Guests.Place place =
-        places.attach(new Guests.Guest(name(container), image, List.of(wish), List.of()));
+        places.attach(
+            new Guests.Guest(
+                name(container), image, List.of(wish), GuestPlaces.ownNameServers(container)));
     ServiceId service = place.service();
     if (service == null) {
-      return engine.answer(call);
+      return false;
     }
     try {
       Network network = place.networks().get(0);
       requireConnectable(container, network); // a worker may not have known of it
       places.identify(service, container);
-      byte[] input = Json.bytes(settings.isObject() ? settings : Json.object());
       TaskId task = places.awaitAddresses(service).id();
-      requireDone(places.run(task, input, Guests.CONNECT, container.path("Id").asText()), network);
+      requireDone(
+          places.run(task, Json.bytes(settings), Guests.CONNECT, container.path("Id").asText()),
+          network);
+      return true;
     } catch (RuntimeException failed) {
       access.seat().detach(service);
       throw failed;
     }
-    return CompletableFuture.completedFuture(Answers.done());
   }
 
   private static void requireConnectable(ObjectNode container, Network network) {
@@ -99,24 +111,18 @@ final class ConnectRoutes {
     Network network = known(call.variable("id"));
     if (network == null) {
       return engine.answer(call);
-    } else if (NetworkRoutes.leavesByItself(call, access)) {
-      return CompletableFuture.completedFuture(Answers.done());
+    } else if (!NetworkRoutes.leavesByItself(call, access)) {
+      disconnect(container(call), network);
     }
-    TaskId task = addedTask(container(call), network);
-    requireDone(places.run(task, new byte[0], Guests.DISCONNECT), network);
-    places.awaitRelease(task);
     return CompletableFuture.completedFuture(Answers.done());
   }
 
-  /** The task by which a container was connected to a network. */
-  private static TaskId addedTask(ObjectNode container, Network network) {
+  private void disconnect(ObjectNode container, Network network) {
     JsonNode place = place(container, network);
-    String task = place.path("DriverOpts").path(GuestServices.LABEL).asText();
-    if (!task.isEmpty()) {
-      return TaskId.parse(task);
-    }
     String subject = "container " + name(container);
-    if (isTask(container)) {
+    if (!addedFor(place).isEmpty()) {
+      release(addedFor(place), network);
+    } else if (isTask(container)) {
       throw new ApiException(
           501,
           subject
@@ -124,14 +130,48 @@ final class ConnectRoutes {
               + network.name());
     } else if (place.isMissingNode()) {
       throw new ApiException(500, subject + " is not connected to network " + network.name());
+    } else if (container.at("/State/Running").asBoolean()) {
+      throw new ApiException(
+          409,
+          subject
+              + " was created on network "
+              + network.name()
+              + ", and asks for all names there: stop it first, or create it anew");
+    } else {
+      leaveFirstNetworks(container, network);
     }
-    throw new ApiException(
-        501,
-        subject
-            + " was created on network "
-            + network.name()
-            + ", which holds its name server:"
-            + " remove the container, or create it on another network and use docker network connect");
+  }
+
+  /** One task holds all networks that a container was created on: the others are added again. */
+  private void leaveFirstNetworks(ObjectNode container, Network network) {
+    Map<Network, JsonNode> others = new LinkedHashMap<>();
+    for (Network each : access.seat().networks()) {
+      JsonNode place = place(container, each);
+      if (!each.id().equals(network.id()) && place.isObject() && addedFor(place).isEmpty()) {
+        others.put(each, place);
+      }
+    }
+    if (!others.isEmpty() && access.seat().isLeaderless()) {
+      throw new ApiException(
+          503,
+          "container "
+              + name(container)
+              + " would lose its other networks while no manager leads the swarm; try again");
+    }
+    release(container.at("/Config/Labels").path(GuestServices.LABEL).asText(), network);
+    container.withObject("/NetworkSettings/Networks").removeAll();
+    others.forEach((other, settings) -> connect(container, other.id().toString(), settings));
+  }
+
+  private void release(String task, Network network) {
+    TaskId id = TaskId.parse(task);
+    requireDone(places.run(id, new byte[0], Guests.DISCONNECT), network);
+    places.awaitRelease(id);
+  }
+
+  /** The task by which a place was added to its container; empty if that was created with it. */
+  private static String addedFor(JsonNode place) {
+    return place.path("DriverOpts").path(GuestServices.LABEL).asText();
   }
 
   /** The overlay that a client means, as far as this node knows. */
@@ -146,10 +186,13 @@ final class ConnectRoutes {
       throw new ApiException(
           400, "Container is '" + reference + "'; give the name or id of a container of this node");
     }
-    return engine
-        .read("/containers/" + reference.replace("/", "") + "/json")
-        .toCompletableFuture()
-        .join();
+    ObjectNode found =
+        engine
+            .read("/containers/" + reference.replace("/", "") + "/json")
+            .toCompletableFuture()
+            .join();
+    GuestPlaces.dropNameServerOfNode(found, found.at("/Config/Labels"));
+    return found;
   }
 
   private static JsonNode place(ObjectNode container, Network network) {

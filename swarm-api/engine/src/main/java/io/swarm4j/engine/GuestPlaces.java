@@ -1,6 +1,7 @@
 package io.swarm4j.engine;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.ExecSpec;
@@ -103,6 +104,22 @@ record GuestPlaces(Access access, PerSwarm<GuestSweep> sweep) {
       if (task != null) {
         identify(task.serviceId(), container);
       }
+    }
+  }
+
+  /** The name servers in the description of a container, or in the request for one. */
+  static List<String> ownNameServers(ObjectNode container) {
+    List<String> servers = new ArrayList<>();
+    container.at("/HostConfig/Dns").forEach(server -> servers.add(server.asText()));
+    return servers;
+  }
+
+  /** Leaves in the same only the name servers that its client has named. */
+  static void dropNameServerOfNode(ObjectNode container, JsonNode labels) {
+    if (container.at("/HostConfig/Dns") instanceof ArrayNode servers
+        && servers.path(0).isTextual()
+        && servers.path(0).equals(labels.path(GuestServices.SERVER_LABEL))) {
+      servers.remove(0);
     }
   }
 

@@ -64,18 +64,13 @@ final class GuestRoutes {
                         .handle((told, removedMeanwhile) -> answer));
   }
 
-  private static List<String> nameServers(ObjectNode body) {
-    List<String> servers = new ArrayList<>();
-    body.at("/HostConfig/Dns").forEach(server -> servers.add(server.asText()));
-    return servers;
-  }
-
   private CompletionStage<Response> create(Call call) {
     ObjectNode body = Json.object(call.request().body());
     List<Guests.Wish> wishes = wishes(body);
     if (wishes.isEmpty()) {
       return engine.answer(call); // also while the swarm cannot be asked
     }
+    GuestPlaces.dropNameServerOfNode(body, body.path("Labels")); // if it was copied from another
     NodeSeat seat = access.seat();
     Guests.Place place =
         places.attach(
@@ -83,7 +78,7 @@ final class GuestRoutes {
                 call.query().get("name", ""),
                 body.path("Image").asText("none"),
                 wishes,
-                nameServers(body)));
+                GuestPlaces.ownNameServers(body)));
     ServiceId service = place.service();
     if (service == null) {
       return engine.answer(call);

@@ -61,6 +61,7 @@ final class NetworkNames {
 
   /** What the engine tells of a container, for clients. */
   ObjectNode forClients(ObjectNode container) {
+    GuestPlaces.dropNameServerOfNode(container, container.at("/Config/Labels"));
     for (Network network : view.networks()) {
       String engines = KernelDocker.engineNetwork(network.id());
       if (container.path("HostConfig") instanceof ObjectNode host

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param udpPort its port for datagrams
  * @param tcpPort its port for connections
  */
-public record EngineResolver(int udpPort, int tcpPort) {
+record EngineResolver(int udpPort, int tcpPort) {
   static final Ip ADDRESS = Ip.v4(127, 0, 0, 11);
 
   /** The one among the listeners of a container; empty if it has none. */

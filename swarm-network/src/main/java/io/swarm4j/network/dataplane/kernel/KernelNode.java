@@ -308,19 +308,19 @@ public final class KernelNode {
    * In place of {@link #started} for the task of a container that was connected to its network
    * later, and may have others.
    *
-   * @param nameServers to which the container's engine forwards; none for those of the host
+   * @param server the address, now or once this node's, to which the container's engine forwards
+   *     questions for names; null if there is none
    * @return completes once it finds services by their names, too
    */
   public CompletionStage<Void> joined(
-      TaskId task, NetworkNamespace namespace, List<String> nameServers) {
+      TaskId task, NetworkNamespace namespace, @Nullable Ip server) {
     CompletionStage<Optional<EngineResolver>> resolver = plane.resolverIn(namespace);
     return started(task, namespace)
         .thenCompose(done -> resolver)
         .thenComposeAsync(
             found -> {
               if (namespace.equals(namespaces.get(task))) {
-                intended.know(
-                    task, found.map(each -> new Latecomer(nameServers, each)).orElse(null));
+                intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
               }
               return touch();
             },

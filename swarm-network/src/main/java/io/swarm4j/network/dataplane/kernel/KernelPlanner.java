@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,9 @@ final class KernelPlanner {
   /**
    * A container that was connected to the network of a task after its creation.
    *
-   * @param nameServers to which its engine forwards; none for those of the host
+   * @param server the address of this node to which its engine forwards; null if it does not
    */
-  record Latecomer(List<String> nameServers, EngineResolver resolver) {}
+  record Latecomer(@Nullable Ip server, EngineResolver resolver) {}
 
   /** Knows of services alone until {@link #reset}. */
   KernelPlanner(NodeId node, State state) {
@@ -154,7 +155,7 @@ final class KernelPlanner {
         gateway = gateway(state, task);
       }
       if (detour == null) {
-        detour = detour(state, task);
+        detour = detour(state, task, tasks);
       }
     }
     return new LocalTask(
@@ -169,25 +170,35 @@ final class KernelPlanner {
         .toList();
   }
 
-  /** None for a container whose engine forwards to this node in any case. */
-  private @Nullable NameDetour detour(State state, Task task) {
+  /**
+   * None for a container whose engine reaches this node as it is.
+   *
+   * @param all the tasks of that container
+   */
+  private @Nullable NameDetour detour(State state, Task task, List<Task> all) {
     Latecomer container = latecomers.get(task.id());
-    if (container == null) {
+    Overlay overlay =
+        container == null ? null : overlaysOf(state, List.of(task)).findFirst().orElse(null);
+    if (container == null || overlay == null) {
       return null;
     }
-    List<Overlay> present = overlays.all(state);
-    if (present.stream()
-        .anyMatch(each -> container.nameServers().contains(each.address().toString()))) {
-      return null;
+    Ip asked = container.server();
+    if (asked == null) {
+      Ip own = addresses(List.of(task)).filter(Ip::isV4).findFirst().orElseThrow();
+      return new BeforeEngine(overlay.address(), own, container.resolver());
     }
-    for (Attachment attachment : task.attachments()) {
-      for (Overlay overlay : present) {
-        if (overlay.subnet().contains(attachment.address())) {
-          return new NameDetour(overlay.address(), attachment.address(), container.resolver());
-        }
-      }
-    }
-    return null;
+    return overlaysOf(state, all).anyMatch(each -> each.address().equals(asked))
+        ? null
+        : new Redirect(asked, overlay.address());
+  }
+
+  private Stream<Overlay> overlaysOf(State state, List<Task> tasks) {
+    return overlays.all(state).stream()
+        .filter(overlay -> addresses(tasks).anyMatch(overlay.subnet()::contains));
+  }
+
+  private static Stream<Ip> addresses(List<Task> tasks) {
+    return tasks.stream().flatMap(task -> task.attachments().stream()).map(Attachment::address);
   }
 
   /** Published ports lead to a task on the ingress network, or else on its first. */

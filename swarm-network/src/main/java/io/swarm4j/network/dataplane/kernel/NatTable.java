@@ -69,7 +69,18 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
 
     /** The commands that add a chain which filters packets at a hook. */
     List<String> addFilter(String name, String hook, int priority, List<String> rules) {
-      String chain = "{ type filter hook " + hook + " priority " + priority + "; policy accept; }";
+      return addChain("filter", name, hook, priority, rules);
+    }
+
+    /** The same for one that translates addresses. */
+    List<String> addNat(String name, String hook, int priority, List<String> rules) {
+      return addChain("nat", name, hook, priority, rules);
+    }
+
+    private List<String> addChain(
+        String kind, String name, String hook, int priority, List<String> rules) {
+      String chain =
+          "{ type " + kind + " hook " + hook + " priority " + priority + "; policy accept; }";
       List<String> commands = new ArrayList<>(List.of(add("chain", name, chain)));
       rules.forEach(rule -> commands.add(add("rule", name, rule)));
       return commands;
@@ -340,9 +351,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   }
 
   private void createHook(String hook, int priority, List<String> rules, List<String> commands) {
-    String chain = " { type nat hook " + hook + " priority " + priority + "; policy accept; }";
-    add("chain", hook, chain, commands);
-    rules.forEach(rule -> add("rule", hook, " " + rule, commands));
+    commands.addAll(family.addNat(hook, hook, priority, rules));
   }
 
   /** Else a client would wait for somebody to say that he has the address. */

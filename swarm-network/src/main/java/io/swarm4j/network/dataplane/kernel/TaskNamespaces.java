@@ -58,8 +58,10 @@ final class TaskNamespaces {
       commands.addAll(createInTask(NatTable.ofTask(Family.V6, task.services())));
     }
     NameDetour detour = task.detour();
+    if (detour instanceof BeforeEngine beforeEngine) {
+      unlessGone(task.namespace(), () -> beforeEngine.prepare(in(task)));
+    }
     if (detour != null) {
-      unlessGone(task.namespace(), () -> detour.prepare(in(task)));
       commands.addAll(detour.create());
     }
     unlessGone(task.namespace(), () -> in(task).nft(commands));
