@@ -176,11 +176,13 @@ class KernelConnectTest extends OnKernelPlane {
         .as("as its client has asked")
         .isEqualTo("[]");
 
+    run(placed("keeper", "w2", "desk")); // newer engines start it only while they have that network
     ok("stop -t 0 proxy");
     ok("network disconnect desk proxy");
     ok("network connect hall proxy");
     ok("start proxy");
-    assertThat(called("hall-page")).as("though its name server is gone").isEqualTo("hall-page-1");
+    assertThat(called("hall-page")).as("away from its name server").isEqualTo("hall-page-1");
+    remove("keeper");
   }
 
   private static void awaitUnknown(String name) {
