@@ -380,6 +380,11 @@ final class RaftNode implements AutoCloseable {
     }
     try {
       open.close();
+      // Only now, lest the others wait for a leader that writes. Within one JVM, entries are
+      // repeated by code that is compiled already.
+      if (options.transport() instanceof RaftTransport.Tcp && division != null && lost == null) {
+        stateMachine.prepareNextStart();
+      }
     } catch (IOException | RuntimeException failed) {
       LOG.warn("manager {} did not end in good order", options.id(), failed);
     }

@@ -47,13 +47,19 @@ final class RaftSnapshots implements AutoCloseable {
   private static final Duration REST = Duration.ofSeconds(10);
 
   /** Part of the bytes that make a snapshot due from which one is taken after that time. */
-  private static final int SOONER = 32;
+  private static final int SOONER = 512;
 
   /** The same for a state that is large, in relation to its size. */
-  private static final int SOONER_THAN_SIZE = 4;
+  private static final int SOONER_THAN_SIZE = 16;
 
   /** That time, in relation to how long the last snapshot took. */
   private static final int SHARE = 50;
+
+  /** Part of those bytes from which one is taken at the end: to repeat them would take longer. */
+  private static final int AT_THE_END = 8;
+
+  /** Each term has a file of its own, which delays a start as much as these bytes of entries. */
+  private static final int TERM_BYTES = 4096;
 
   private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
   private final SnapshotFile format;
@@ -69,6 +75,9 @@ final class RaftSnapshots implements AutoCloseable {
   private boolean writing;
   private boolean closed;
 
+  /** Ratis drops no entries while a snapshot has them all; the next entry makes up for that. */
+  private boolean compactionOwed;
+
   /** What was read at the start. */
   record Loaded(TermIndex at, View state) {}
 
@@ -79,7 +88,7 @@ final class RaftSnapshots implements AutoCloseable {
    *
    * @param after bytes of entries from which a snapshot is due
    * @param clock the present time
-   * @param onTaken told on the writing thread after each new snapshot
+   * @param onTaken told on a thread of this class when a snapshot makes entries needless
    */
   RaftSnapshots(
       Seal seal, ThreadFactory threads, long after, Supplier<Instant> clock, Runnable onTaken) {
@@ -120,6 +129,7 @@ final class RaftSnapshots implements AutoCloseable {
     synchronized (this) {
       marks.clear();
       bytesSince = 0;
+      compactionOwed = true;
       schedule(newest.getFile().getFileSize());
     }
     return new Loaded(newest.getTermIndex(), format.read(newest.getFile().getPath()));
@@ -127,21 +137,33 @@ final class RaftSnapshots implements AutoCloseable {
 
   /** Notes that an entry was applied, and begins a snapshot if one is due. */
   synchronized void applied(TermIndex at, long revision, int bytes, Replica replica) {
+    if (!marks.isEmpty() && marks.getLast().at.getTerm() != at.getTerm()) {
+      bytesSince += TERM_BYTES;
+    }
     marks.add(new Mark(at, revision));
     if (marks.size() > REMEMBERED) {
       marks.remove();
     }
     bytesSince += bytes;
-    if (isDue() && !writing && !closed) {
+    if (writing || closed) {
+      return;
+    }
+    if (isDue()) {
       writing = true;
       bytesSince = 0;
-      threads.newThread(() -> write(replica)).start();
+      threads.newThread(() -> write(replica, onTaken)).start();
+    } else if (compactionOwed && hasRested()) {
+      compactionOwed = false;
+      threads.newThread(onTaken).start();
     }
   }
 
   private boolean isDue() {
-    return bytesSince >= due
-        || (bytesSince >= dueAfterRest && !clock.get().isBefore(nextAfterRest));
+    return bytesSince >= due || (bytesSince >= dueAfterRest && hasRested());
+  }
+
+  private boolean hasRested() {
+    return !clock.get().isBefore(nextAfterRest);
   }
 
   /** What follows on a snapshot of that size. */
@@ -160,17 +182,29 @@ final class RaftSnapshots implements AutoCloseable {
     due = 0;
   }
 
-  private void write(Replica replica) {
+  /** Spares the next start many entries. To be called once closed; blocks. */
+  void writeLast(Replica replica) {
+    synchronized (this) {
+      if (bytesSince <= dueAfterRest / AT_THE_END) {
+        return;
+      }
+      bytesSince = 0;
+    }
+    write(replica, () -> {});
+  }
+
+  private void write(Replica replica, Runnable then) {
     Instant begun = clock.get();
     try {
       View state = replica.state();
       Mark label = label(state.revision());
-      if (label != null) {
+      if (label != null && label.at.getIndex() > newestIndex()) {
         long size = HistoryRoom.write(state, folder(), each -> write(label.at, each));
         synchronized (this) {
           schedule(size);
+          compactionOwed = true;
         }
-        onTaken.run();
+        then.run();
       }
     } catch (IOException | RuntimeException failed) {
       LOG.warn("no snapshot was taken; the log grows until one succeeds", failed);

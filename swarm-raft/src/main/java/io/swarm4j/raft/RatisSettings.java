@@ -23,7 +23,9 @@ final class RatisSettings {
   /** Longest entry of the log, in bytes; buffers of that size are allocated. */
   static final int LONGEST_ENTRY = 8 << 20;
 
-  private static final long LARGEST_SEGMENT = 16 << 20;
+  /** A start reads the open segment whole, even if a snapshot has all its entries. */
+  private static final long LARGEST_SEGMENT = 4 << 20;
+
   private static final long PREALLOCATED = 1 << 20;
   private static final int MESSAGE_SLACK = 1 << 20;
 
@@ -126,7 +128,7 @@ final class RatisSettings {
   }
 
   private static void memory(RaftProperties properties) {
-    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
+    RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 8);
     RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
     // No request is ever repeated under the same number.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);

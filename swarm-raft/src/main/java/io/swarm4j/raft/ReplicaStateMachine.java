@@ -135,6 +135,11 @@ final class ReplicaStateMachine extends BaseStateMachine {
     super.close();
   }
 
+  /** Writes a snapshot, if that makes the next start faster. To be called once closed. */
+  void prepareNextStart() {
+    snapshots.writeLast(replica);
+  }
+
   /** Snapshots are written in the background; this tells which one is the newest on disk. */
   @Override
   public long takeSnapshot() {

@@ -10,19 +10,27 @@ import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RaftSnapshotsTest {
   private final Seal seal = new Seal(KeyRing.create(Chance.secure()), Chance.secure());
   private final VirtualTime time = new VirtualTime(1);
+  private final Semaphore compactions = new Semaphore(0);
   private final RaftSnapshots snapshots = snapshots(1);
 
   private RaftSnapshots snapshots(long after) {
     return new RaftSnapshots(
-        seal, new RealTime().newThreads("snapshot"), after, time::now, () -> {});
+        seal, new RealTime().newThreads("snapshot"), after, time::now, compactions::release);
   }
 
   /** A state that cannot be read before somebody lets it go. */
@@ -98,5 +106,52 @@ class RaftSnapshotsTest {
 
       replica.asked.await();
     }
+  }
+
+  @Test
+  void manyTermsMakeASnapshotDueThoughTheirEntriesAreShort() throws Exception {
+    HeldReplica replica = new HeldReplica();
+    replica.released.countDown();
+    try (RaftSnapshots rare = snapshots(RaftOptions.SNAPSHOT_AFTER)) {
+      time.advance(Duration.ofMinutes(1));
+      for (int term = 1; term <= 20; term++) {
+        rare.applied(TermIndex.valueOf(term, term), term, 10, replica);
+      }
+    }
+    assertThat(replica.asked.getCount()).isZero();
+  }
+
+  @Test
+  void theLogIsCompactedAgainWithTheEntryAfterASnapshot(@TempDir Path folder) throws Exception {
+    HeldReplica replica = new HeldReplica();
+    replica.released.countDown();
+    try (RaftStorage raft = storage(folder)) {
+      try (RaftSnapshots before = snapshots(1)) {
+        before.open(raft);
+        before.applied(TermIndex.valueOf(1, 1), 0, 10, replica);
+        compactions.acquire();
+      }
+      try (RaftSnapshots after = snapshots(RaftOptions.SNAPSHOT_AFTER)) {
+        after.open(raft);
+        after.load();
+        time.advance(Duration.ofMinutes(1));
+
+        after.applied(TermIndex.valueOf(1, 2), 1, 10, replica);
+
+        assertThat(compactions.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
+        assertThat(after.newestIndex()).isEqualTo(1);
+      }
+    }
+  }
+
+  private static RaftStorage storage(Path folder) throws IOException {
+    RaftStorage raft =
+        RaftStorage.newBuilder()
+            .setDirectory(folder.toFile())
+            .setOption(RaftStorage.StartupOption.FORMAT)
+            .setStorageFreeSpaceMin(SizeInBytes.ZERO)
+            .build();
+    raft.initialize();
+    return raft;
   }
 }

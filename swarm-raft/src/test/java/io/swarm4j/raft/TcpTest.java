@@ -119,6 +119,24 @@ class TcpTest {
   }
 
   @Test
+  void aManagerThatEndedInGoodOrderStartsFromASnapshotAndGoesOnWithTheOthers() throws Exception {
+    found("a", "b", "c");
+    for (int i = 1; i <= 100; i++) {
+      group.awaitLeader().writeAndAwait("s" + i);
+    }
+    group.awaitOnAll("s100");
+    String stopped = group.awaitLeader().id();
+    group.stop(stopped);
+    group.awaitLeader().writeAndAwait("meanwhile");
+
+    TestManager back = group.start(at(freeAddress(), stopped));
+
+    assertThat(back.restored()).isEqualTo(1);
+    assertThat(back.has("s100")).isTrue();
+    back.await("what it missed", copy -> copy.has("meanwhile"));
+  }
+
+  @Test
   void aTakenPortIsReportedAndTheJvmLives() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress address = new InetSocketAddress("127.0.0.1", taken.getLocalPort());
