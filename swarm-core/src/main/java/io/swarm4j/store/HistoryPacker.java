@@ -3,6 +3,7 @@ package io.swarm4j.store;
 import io.swarm4j.model.Internal;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.time.Loop;
+import java.time.Duration;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,13 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
+  /** Most bursts are over by then, and their tasks need not share a processor with this. */
+  private static final Duration DELAY = Duration.ofSeconds(1);
+
   private final Supplier<Loop> loops;
   private @Nullable Loop loop;
+  private Chronicle newest = Chronicle.EMPTY;
+  private boolean scheduled;
   private boolean closed;
 
   /**
@@ -27,28 +33,39 @@ public final class HistoryPacker implements Consumer<Commit>, AutoCloseable {
   }
 
   @Override
-  public void accept(Commit commit) {
+  public synchronized void accept(Commit commit) {
     Chronicle history = commit.after().tables().chronicle();
-    if (history.hasBatchToPack()) {
-      execute(history::packBatch);
-    }
-  }
-
-  private synchronized void execute(Runnable work) {
-    if (closed) {
+    newest = history;
+    if (closed || !history.hasBatchToPack()) {
       return;
     }
     if (loop == null) {
       loop = loops.get();
     }
-    loop.execute(work);
+    Runnable urgent = history.urgentWork(commit.after().cluster().spec().historyBytes());
+    if (urgent != null) {
+      loop.execute(urgent);
+    }
+    if (!scheduled) {
+      scheduled = true;
+      loop.schedule(DELAY, () -> takeNewest().packBatches());
+    }
+  }
+
+  private synchronized Chronicle takeNewest() {
+    scheduled = false;
+    return newest;
   }
 
   @Override
-  public synchronized void close() {
-    closed = true;
-    if (loop != null) {
-      loop.close();
+  public void close() {
+    Loop open;
+    synchronized (this) {
+      closed = true;
+      open = loop;
+    }
+    if (open != null) {
+      open.close(); // waits for work that takes the lock
     }
   }
 }

@@ -86,6 +86,8 @@ class HistoryPackerTest {
     Replica alone = new Replica(commit -> {}).live();
 
     assertThat(loops).hasSize(1);
+    assertThat(helped.hasBatchToPack()).as("during the burst").isTrue();
+    time.advance(Duration.ofSeconds(1));
     assertThat(helped.hasBatchToPack()).isFalse();
     assertThat(alone.hasBatchToPack()).isTrue();
     assertThat(StoredHistory.bytes(helped.view())).isEqualTo(StoredHistory.bytes(alone.view()));
@@ -124,6 +126,24 @@ class HistoryPackerTest {
         });
 
     assertThat(new Rewind(replica.view()).back()).hasSize(1);
+  }
+
+  @Test
+  void aLongBurstIsPackedBesideTheManagerAndKeepsToTheSize() {
+    Replica replica = new Replica(packer).create(MANY);
+    long size = ClusterSpec.DEFAULT.historyBytes();
+
+    for (int i = 0; i < 30; i++) {
+      replica
+          .commit(tx -> replica.view().tasks().forEach(task -> tx.delete(task.id())))
+          .create(MANY);
+      assertThat(replica.view().tables().chronicle().urgentWork(size)).isNull();
+    }
+
+    List<byte[]> parts = new ArrayList<>();
+    StoredHistory.parts(replica.view()).forEach(parts::add);
+    assertThat(parts.stream().mapToLong(part -> part.length).sum()).isBetween(size * 3 / 4, size);
+    assertThat(StoredHistory.since(replica.view())).isGreaterThan(1);
   }
 
   @Test

@@ -18,15 +18,16 @@ import org.slf4j.LoggerFactory;
  * its end with it.
  *
  * <p>The newest steps wait as they came, which costs next to nothing but holds on to the objects as
- * they were. Many at a time are then turned into bytes. A full batch waits until the next one is
- * full, if the size allows, so that another thread can {@link #packBatch pack} it meanwhile.
+ * they were. Many at a time are then turned into bytes. Full batches wait, too, as far as the size
+ * allows, so that another thread can {@link #packBatches pack} them when a burst of changes is
+ * over.
  */
 public final class Chronicle {
   private static final Logger LOG = LoggerFactory.getLogger(Chronicle.class);
 
   /** Before anything has happened. */
   public static final Chronicle EMPTY =
-      new Chronicle(List.of(), null, null, Long.MAX_VALUE, Instant.MAX);
+      new Chronicle(List.of(), List.of(), null, Long.MAX_VALUE, Instant.MAX);
 
   /** Changes of tasks that make a full batch. */
   private static final int FULL = 4096;
@@ -37,23 +38,32 @@ public final class Chronicle {
   /** Bytes of the whole history for each change that may wait: a sixteenth of it then does. */
   private static final int SIZE_PER_CHANGE = 512;
 
+  /** About as many bytes as a change of a task takes once it is packed. */
+  private static final int BYTES_PER_CHANGE = 32;
+
+  /** The part of the history's size that full batches may take while they wait. */
+  private static final int SIZE_PARTS = 3;
+
+  /** Changes that wait in full batches, at most: the feed of changes holds on to more anyway. */
+  private static final int MOST_IN_BATCHES = 80_000;
+
   /** The part of the history's time that steps may wait. */
   private static final int TIME_PARTS = 16;
 
   private final List<PackedSteps> packed; // the oldest first
-  private final @Nullable FullBatch batch; // after them
+  private final List<FullBatch> batches; // after them
   private final @Nullable Recent recent; // after that
   private final long since;
   private final Instant sinceTime;
 
   private Chronicle(
       List<PackedSteps> packed,
-      @Nullable FullBatch batch,
+      List<FullBatch> batches,
       @Nullable Recent recent,
       long since,
       Instant sinceTime) {
     this.packed = packed;
-    this.batch = batch;
+    this.batches = batches;
     this.recent = recent;
     this.since = since;
     this.sinceTime = sinceTime;
@@ -74,46 +84,73 @@ public final class Chronicle {
     long waited = at.getEpochSecond() - last.first().getEpochSecond();
     boolean due = waited > age.toSeconds() / TIME_PARTS;
     if (last.weight() < Math.min(FULL, mayWait) && !due) {
-      return new Chronicle(packed, batch, last, first, firstTime);
+      return new Chronicle(packed, batches, last, first, firstTime);
     }
-    boolean later = !due && last.weight() + FULL <= mayWait;
+    List<FullBatch> all = new ArrayList<>(batches);
+    all.add(new FullBatch(last));
+    long room = due || mayWait < 2 * FULL ? 0 : roomForBatches(size);
+    int pushedOut = countBeyond(all, room);
     try {
       return new Chronicle(
-              packedAnd(later ? null : last),
-              later ? new FullBatch(last) : null,
+              packedAnd(all.subList(0, pushedOut)),
+              List.copyOf(all.subList(pushedOut, all.size())),
               null,
               first,
               firstTime)
           .within(at.minus(age), size);
     } catch (RuntimeException fault) {
       LOG.error("the history up to revision {} is lost: it could not be encoded", revision, fault);
-      return new Chronicle(List.of(), null, null, revision, at);
+      return new Chronicle(List.of(), List.of(), null, revision, at);
     }
   }
 
-  /** All that is older than the recent steps, and some steps after it; packed. */
-  private List<PackedSteps> packedAnd(@Nullable Recent steps) {
-    List<PackedSteps> all = new ArrayList<>(packed.size() + 2);
-    all.addAll(packed);
-    if (batch != null) {
-      all.add(batch.pack());
+  private static long roomForBatches(long size) {
+    return Math.min(MOST_IN_BATCHES, size / SIZE_PARTS / BYTES_PER_CHANGE);
+  }
+
+  /** How many of the oldest batches have to go for the others to weigh no more than that. */
+  private static int countBeyond(List<FullBatch> all, long weight) {
+    int count = all.size();
+    for (long left = weight; count > 0 && all.get(count - 1).weight() <= left; ) {
+      left -= all.get(--count).weight();
     }
-    if (steps != null) {
-      all.add(steps.pack());
+    return count;
+  }
+
+  private List<PackedSteps> packedAnd(List<FullBatch> more) {
+    List<PackedSteps> all = new ArrayList<>(packed);
+    more.forEach(batch -> all.add(batch.pack()));
+    return all;
+  }
+
+  private List<PackedSteps> allPacked() {
+    List<PackedSteps> all = packedAnd(batches);
+    if (recent != null) {
+      all.add(recent.pack());
     }
     return all;
   }
 
-  /** Whether {@link #packBatch} has anything to do. */
+  /** Whether {@link #packBatches} has anything to do. */
   public boolean hasBatchToPack() {
-    return batch != null && !batch.isPacked();
+    return !batches.isEmpty() && !batches.get(batches.size() - 1).isPacked();
   }
 
-  /** Does the work that one of the next steps would have to do. Any thread. */
-  public void packBatch() {
-    if (batch != null) {
-      batch.pack();
-    }
+  /** Does the work that later steps would have to do. Any thread. */
+  public void packBatches() {
+    batches.forEach(FullBatch::pack);
+  }
+
+  /**
+   * The part of that work which the very next steps would have to do; null if there is none.
+   *
+   * @param size how many bytes the history may take
+   */
+  public @Nullable Runnable urgentWork(long size) {
+    List<FullBatch> oldest = batches.subList(0, countBeyond(batches, roomForBatches(size) * 3 / 4));
+    return oldest.isEmpty() || oldest.get(oldest.size() - 1).isPacked()
+        ? null
+        : () -> oldest.forEach(FullBatch::pack);
   }
 
   private Chronicle within(Instant oldest, long size) {
@@ -129,7 +166,7 @@ public final class Chronicle {
     PackedSteps last = packed.get(oldest - 1);
     return new Chronicle(
         List.copyOf(packed.subList(oldest, packed.size())),
-        batch,
+        batches,
         recent,
         last.revision(),
         last.at());
@@ -151,6 +188,9 @@ public final class Chronicle {
     for (PackedSteps some : packed) {
       sum += some.bytes();
     }
+    for (FullBatch batch : batches) {
+      sum += (long) batch.weight() * BYTES_PER_CHANGE;
+    }
     return sum;
   }
 
@@ -161,7 +201,7 @@ public final class Chronicle {
     }
     Deque<Chunk> all = new ArrayDeque<>();
     Chunk begin = new Chunk(since, sinceTime, new byte[0]);
-    List<PackedSteps> steps = packedAnd(recent);
+    List<PackedSteps> steps = allPacked();
     for (int i = steps.size() - 1; i >= 0; i--) {
       PackedSteps some = steps.get(i);
       try {
@@ -187,12 +227,12 @@ public final class Chronicle {
     Chunk begin = Chunk.decode(parts.get(0));
     List<PackedSteps> packed =
         parts.stream().skip(1).map(Chunk::decode).map(PackedSteps::of).toList();
-    return new Chronicle(packed, null, null, begin.revision(), begin.at());
+    return new Chronicle(packed, List.of(), null, begin.revision(), begin.at());
   }
 
   /** All steps, the newest first. */
   public Iterator<Step> newestFirst() {
-    List<PackedSteps> all = packedAnd(recent);
+    List<PackedSteps> all = allPacked();
     return new Iterator<>() {
       private int unread = all.size();
       private List<Step> steps = List.of();

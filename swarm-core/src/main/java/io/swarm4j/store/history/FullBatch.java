@@ -5,11 +5,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Steps that are packed once, by the first thread that asks for them. Thread-safe. */
 final class FullBatch {
+  private final int weight;
   private volatile @Nullable Recent waiting;
   private @Nullable PackedSteps packed;
 
   FullBatch(Recent steps) {
+    this.weight = steps.weight();
     this.waiting = steps;
+  }
+
+  /** The room that they take, in changes of tasks. */
+  int weight() {
+    return weight;
   }
 
   boolean isPacked() {

@@ -17,18 +17,30 @@ public record Noted(List<Change> changes, int weight) {
   /** As many changes of tasks take the room of one of a service or node. */
   private static final int WEIGHT_OF_OTHERS = 16;
 
+  /** The same for a task that was deleted, of which more is kept. */
+  private static final int WEIGHT_OF_DELETED = 3;
+
   /** Of any changes. */
   public static Noted of(List<Change> all) {
     List<Change> ofNote = all.stream().filter(Undo::isOfNote).toList();
     int weight = 0;
     for (Change change : ofNote) {
-      weight += change.latest() instanceof Task ? 1 : WEIGHT_OF_OTHERS;
+      weight += change.latest() instanceof Task ? weightOfTask(change) : WEIGHT_OF_OTHERS;
     }
     return new Noted(ofNote, weight);
   }
 
-  /** Of changes of tasks alone, as large commits have them, without a look at each. */
+  /**
+   * Of changes of tasks alone, as large commits have them, without a look at each: most are like
+   * the last.
+   */
   public static Noted ofTasks(List<Change> all) {
-    return all.stream().anyMatch(Undo::isOfNote) ? new Noted(all, all.size()) : NOTHING;
+    return all.stream().anyMatch(Undo::isOfNote)
+        ? new Noted(all, all.size() * weightOfTask(all.get(all.size() - 1)))
+        : NOTHING;
+  }
+
+  private static int weightOfTask(Change change) {
+    return change.after() == null ? WEIGHT_OF_DELETED : 1;
   }
 }
