@@ -48,6 +48,7 @@ final class RaftNode implements AutoCloseable {
   private final ReplicaStateMachine stateMachine;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
+  private final LateEntries late = new LateEntries();
   private Runnable companions = () -> {};
   private @Nullable RaftServer server;
   private @Nullable Division division;
@@ -107,7 +108,7 @@ final class RaftNode implements AutoCloseable {
                     return stateMachine;
                   })
               .setProperties(properties)
-              .setParameters(RatisSettings.parameters(options, pauses, known))
+              .setParameters(RatisSettings.parameters(options, pauses, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
@@ -375,6 +376,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   private void close(RaftServer open) {
+    late.dropFromNowOn();
     if (options.transport() instanceof RaftTransport.InJvm jvm) {
       jvm.network().leave(options.id(), open); // one that is ending logs each call as an error
     }

@@ -18,6 +18,7 @@ import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
@@ -58,6 +59,9 @@ final class RaftSnapshots implements AutoCloseable {
   /** Part of those bytes from which one is taken at the end: to repeat them would take longer. */
   private static final int AT_THE_END = 8;
 
+  /** Largest snapshot after which one is taken at the end, lest that takes seconds. */
+  private static final long LARGEST_AT_THE_END = 32 << 20;
+
   /** Each term has a file of its own, which delays a start as much as these bytes of entries. */
   private static final int TERM_BYTES = 4096;
 
@@ -69,6 +73,7 @@ final class RaftSnapshots implements AutoCloseable {
   private final Runnable onTaken;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
   private long bytesSince;
+  private long lastSize;
   private long due;
   private long dueAfterRest;
   private Instant nextAfterRest;
@@ -104,6 +109,10 @@ final class RaftSnapshots implements AutoCloseable {
 
   void open(RaftStorage raft) throws IOException {
     storage.init(raft);
+    Path halfReceived = raft.getStorageDir().getTmpDir().toPath();
+    if (Files.exists(halfReceived)) {
+      TreeDeletion.delete(halfReceived);
+    }
   }
 
   /** Looks again for the newest snapshot: the leader has sent one. */
@@ -168,6 +177,7 @@ final class RaftSnapshots implements AutoCloseable {
 
   /** What follows on a snapshot of that size. */
   private void schedule(long size) {
+    lastSize = size;
     due = Math.max(after, size);
     dueAfterRest = Math.max(after / SOONER, size / SOONER_THAN_SIZE);
   }
@@ -185,12 +195,27 @@ final class RaftSnapshots implements AutoCloseable {
   /** Spares the next start many entries. To be called once closed; blocks. */
   void writeLast(Replica replica) {
     synchronized (this) {
-      if (bytesSince <= dueAfterRest / AT_THE_END) {
+      if (bytesSince <= dueAfterRest / AT_THE_END || lastSize > LARGEST_AT_THE_END) {
         return;
       }
       bytesSince = 0;
     }
-    write(replica, () -> {});
+    write(replica, this::deleteOlder);
+  }
+
+  /** While Ratis runs, it does so when it compacts the log. */
+  private void deleteOlder() {
+    try {
+      storage.cleanupOldSnapshots(
+          new SnapshotRetentionPolicy() {
+            @Override
+            public int getNumSnapshotsRetained() {
+              return 1;
+            }
+          });
+    } catch (IOException failed) {
+      LOG.info("an older snapshot was not deleted: {}", failed.toString());
+    }
   }
 
   private void write(Replica replica, Runnable then) {

@@ -232,7 +232,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    if (index > getLastAppliedTermIndex().getIndex()) { // that of a snapshot is older
+    // Without a term it is no entry, but has come with a snapshot that is not installed yet.
+    if (term > 0 && index > getLastAppliedTermIndex().getIndex()) {
       updateLastAppliedTermIndex(term, index);
       synchronized (calls) {
         replica.termBegan(term); // a leader begins with the configuration

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,46 @@ class TcpTest {
     assertThat(back.restored()).isEqualTo(1);
     assertThat(back.has("s100")).isTrue();
     back.await("what it missed", copy -> copy.has("meanwhile"));
+  }
+
+  @Test
+  void aManagerThatMissedAnElectionTakesASnapshotOfSeveralPiecesAtTheFirstTry() throws Exception {
+    group.snapshotAfter(2 << 20);
+    found("a", "b", "c");
+    group.awaitLeader().writeAndAwait("before");
+    group.awaitOnAll("before");
+    String away = group.awaitLeader().id();
+    group.stop(away);
+    for (int i = 1; i <= 8; i++) {
+      Map<String, String> labels = Map.of("notes", "n".repeat(1 << 20));
+      group.awaitLeader().writeAndAwait(ServiceSpec.of("s" + i, "image").withLabels(labels));
+    }
+    TestManager leader = group.awaitLeader();
+    leader.await("a compacted log", copy -> !group.hasEntriesOfTheBeginning(leader.id()));
+
+    TestManager back = group.start(at(freeAddress(), away));
+
+    back.await("the state", copy -> copy.has("s8"));
+    assertThat(back.restored()).isPositive();
+    assertThat(halfReceived(away)).isEmpty();
+  }
+
+  @Test
+  void aSnapshotThatWasHalfReceivedIsDeletedAtTheNextStart() throws Exception {
+    found("a");
+    Path folder = directory.resolve("a/" + group.awaitLeader().log.group() + "/tmp/snapshot-1");
+    group.stop("a");
+    Files.writeString(Files.createDirectories(folder).resolve("snapshot.1_9"), "a piece");
+
+    group.start(at(freeAddress(), "a"));
+
+    assertThat(halfReceived("a")).isEmpty();
+  }
+
+  private List<Path> halfReceived(String id) throws IOException {
+    try (Stream<Path> files = Files.walk(directory.resolve(id))) {
+      return files.filter(file -> file.getParent().toString().contains("snapshot-")).toList();
+    }
   }
 
   @Test

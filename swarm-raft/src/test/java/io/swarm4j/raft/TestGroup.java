@@ -116,13 +116,21 @@ final class TestGroup implements AutoCloseable {
 
   /** Whether a manager's log still begins with the first entry of all. */
   boolean hasFirstEntry(String id) {
+    return hasFile(id, "log_(inprogress_0|0-\\d+)");
+  }
+
+  private boolean hasFile(String id, String pattern) {
     Path entries = directory.resolve(id).resolve(group.toString()).resolve("current");
     try (Stream<Path> files = Files.list(entries)) {
-      return files.anyMatch(
-          file -> file.getFileName().toString().matches("log_(inprogress_0|0-\\d+)"));
+      return files.anyMatch(file -> file.getFileName().toString().matches(pattern));
     } catch (IOException | UncheckedIOException moved) {
       return true;
     }
+  }
+
+  /** Whether a file of a manager's log still begins with one of the first few entries. */
+  boolean hasEntriesOfTheBeginning(String id) {
+    return hasFile(id, "log_(inprogress_[0-5]|[0-5]-\\d+)");
   }
 
   /** One of those that do not lead. */

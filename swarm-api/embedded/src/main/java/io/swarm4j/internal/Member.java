@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A manager of this JVM, on a loop of its own. */
 public final class Member implements AutoCloseable {
-  private static final long CLOSE_SECONDS = 5;
+  /** Ratis alone takes up to 7 s if another manager does not answer. */
+  private static final long CLOSE_SECONDS = 15;
 
   final Manager manager;
   final Store store;

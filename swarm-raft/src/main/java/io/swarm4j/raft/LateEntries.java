@@ -1,0 +1,37 @@
+package io.swarm4j.raft;
+
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+
+/**
+ * Drops the entries that a follower gets while it ends. Ratis closes its port last, and would log
+ * each of them as an error.
+ */
+final class LateEntries implements ServerInterceptor {
+  private volatile boolean ending;
+
+  /** The follower begins to end. */
+  void dropFromNowOn() {
+    ending = true;
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    ServerCall.Listener<Q> listener = next.startCall(call, headers);
+    if (!LeaderPauses.isForEntries(call)) {
+      return listener;
+    }
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onMessage(Q request) {
+        if (!ending) {
+          super.onMessage(request);
+        }
+      }
+    };
+  }
+}
