@@ -244,7 +244,8 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Watches what happens from now on.
+   * Watches what happens from now on. If events are no longer to be had, as when this manager has
+   * caught up from a snapshot, that is logged, and the watch goes on with later ones.
    *
    * @param listener called in order on a thread of the swarm
    * @return ends the watch

@@ -4,7 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.Feature;
 import java.io.BufferedReader;
@@ -12,11 +16,16 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.net.URLEncoder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What happens in the swarm reaches those who listen. */
 class EventsTest {
@@ -117,6 +126,39 @@ class EventsTest {
       text = new String(answer.raw().body(), UTF_8);
     }
     assertThat(text).contains("\"Action\":\"create\"");
+  }
+
+  @Test
+  @Timeout(120)
+  void afterAGapStreamsAreCutOffAndNewOnesWatchesAndWaitsGoOn() throws Exception {
+    Swarm swarm = fixture.swarm;
+    BufferedReader before = listen("{\"type\":{\"service\":true}}");
+    CompletableFuture<Void> letGo = new CompletableFuture<>();
+    CompletableFuture<SwarmEvent> heard = new CompletableFuture<>();
+    swarm.watch(
+        event -> {
+          letGo.join();
+          if (event instanceof SwarmEvent.ServiceCreated) {
+            heard.complete(event);
+          }
+        });
+    CompletionStage<Boolean> waited =
+        swarm.awaitAsync(view -> !view.services().isEmpty(), Duration.ofMinutes(2));
+    Payload large = new Payload(new byte[400_000]);
+    for (int i = 0; i < 200; i++) { // more than is kept for watchers
+      swarm.configs().create(new ConfigSpec("c", Map.of(), large, false));
+      swarm.configs().remove("c");
+    }
+
+    letGo.complete(null);
+
+    assertThat(before.lines()).noneMatch(line -> line.startsWith("{"));
+    swarm.awaitAsync(view -> false, Duration.ZERO).toCompletableFuture().join(); // all are told
+    BufferedReader after = listen("{\"type\":{\"service\":true}}");
+    swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
+    assertThat(next(after).at("/Actor/Attributes/name").asText()).isEqualTo("web");
+    assertThat(heard).succeedsWithin(Duration.ofSeconds(30));
+    assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
   }
 
   @Test

@@ -40,7 +40,6 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.TrafficCounts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
-import io.swarm4j.store.Commit;
 import io.swarm4j.store.FeatureGate;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -395,21 +394,18 @@ public abstract class Host implements AutoCloseable {
 
   /** Watches what happens from now on. */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
-    return watch(
+    return EndlessWatch.begin(
+        this,
         known().revision(),
-        change -> true,
-        new ChangeFeed.Listener() {
-          @Override
-          public void changed(Commit commit, List<Change> changes) {
-            changes.forEach(
-                change -> listener.accept(SwarmEvent.of(commit, change), commit.after()));
-          }
-
-          @Override
-          public void lost(long revision) {
-            LOG.warn("a watcher was too slow: it misses what happened after revision {}", revision);
-          }
-        });
+        commit ->
+            commit
+                .changes()
+                .forEach(change -> listener.accept(SwarmEvent.of(commit, change), commit.after())),
+        revision ->
+            LOG.warn(
+                "a watcher misses events after revision {}: it was too slow, or this manager has"
+                    + " caught up from a snapshot",
+                revision));
   }
 
   /** Has {@code wait} fail if the swarm is closed before it is done. */
@@ -476,20 +472,7 @@ public abstract class Host implements AutoCloseable {
       return;
     }
     AutoCloseable watch =
-        watch(
-            start.revision(),
-            change -> true,
-            new ChangeFeed.Listener() {
-              @Override
-              public void changed(Commit commit, List<Change> changes) {
-                look.run();
-              }
-
-              @Override
-              public void lost(long revision) {
-                result.complete(condition.test(known()));
-              }
-            });
+        EndlessWatch.begin(this, start.revision(), commit -> look.run(), gap -> look.run());
     if (!current.isDone()) {
       current.whenComplete((done, failure) -> watchLoop().execute(look));
     }

@@ -4,6 +4,9 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.EventJson;
 import io.swarm4j.event.SwarmEvent;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -14,20 +17,40 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hands events to all who listen to them. Each event is written once, however many listen; a
- * listener that does not keep up is cut off, and notices.
+ * listener that does not keep up is cut off, and notices. So are all if this manager misses events.
  */
-final class EventHub implements AutoCloseable {
+final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   /** Kept for those who ask for the past, as many as Docker keeps. */
   private static final int KEPT = 256;
 
   private static final long MOST_PENDING = 1 << 20;
 
-  private final AutoCloseable watch;
+  private final Swarm swarm;
   private final ArrayDeque<EventJson> past = new ArrayDeque<>();
   private final List<Listener> listeners = new ArrayList<>();
+  private AutoCloseable watch = () -> {};
+  private boolean closed;
 
   EventHub(Swarm swarm) {
-    this.watch = swarm.watchEvents(this::happened);
+    this.swarm = swarm;
+    follow();
+  }
+
+  private synchronized void follow() {
+    if (!closed) {
+      watch = swarm.watch(swarm.knownView().revision(), change -> true, this);
+    }
+  }
+
+  @Override
+  public void changed(Commit commit, List<Change> changes) {
+    changes.forEach(change -> happened(SwarmEvent.of(commit, change), commit.after()));
+  }
+
+  @Override
+  public synchronized void lost(long revision) {
+    follow();
+    List.copyOf(listeners).forEach(listener -> listener.sink().abort());
   }
 
   private record Listener(Predicate<EventJson> filter, Sink sink) {}
@@ -87,7 +110,8 @@ final class EventHub implements AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
+  public synchronized void close() throws Exception {
+    closed = true;
     watch.close();
   }
 }

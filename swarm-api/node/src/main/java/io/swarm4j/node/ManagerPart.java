@@ -435,6 +435,7 @@ final class ManagerPart implements AutoCloseable {
       if (waiting != null) {
         waiting.ledBy(address);
       }
+      diskLock.follow(); // a snapshot changes the state without a commit, and is followed by this
       early.look();
     }
   }
