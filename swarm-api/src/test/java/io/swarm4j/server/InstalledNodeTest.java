@@ -142,6 +142,22 @@ class InstalledNodeTest {
   }
 
   @Test
+  void inTheImageItKeepsItsTokensOutOfTheContainersLog() throws Exception {
+    String container =
+        """
+        export SWARM4J_IMAGE=true
+        exec "$0/bin/swarm4j" node --init --runtime process --listen 127.0.0.1:0 \\
+          --data "$0/d" --engine "$0/s"
+        """;
+
+    Process node = start(List.of("sh", "-c", container, home.toString()));
+
+    assertThat(node.inputReader(UTF_8).lines().takeWhile(line -> !line.startsWith("Ctrl-C")))
+        .anyMatch(line -> line.contains("docker swarm join-token"))
+        .noneMatch(line -> line.contains("SWMTKN"));
+  }
+
+  @Test
   void aComposeFileIsAllThatASwarmOnThisMachineNeeds() throws Exception {
     Path file =
         Files.writeString(

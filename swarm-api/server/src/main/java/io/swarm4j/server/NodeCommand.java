@@ -260,7 +260,7 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private void tellHowOthersJoin(SwarmNode node) {
-    if (engine != null && Systemd.keepsOutput()) {
+    if (engine != null && (Systemd.keepsOutput() || Image.runsThisProcess())) {
       out.println("to add a node, get a token from 'docker swarm join-token worker', or 'manager'");
       return;
     }

@@ -82,7 +82,9 @@ final class RuntimeOptions {
     return kind(images) == RuntimeKind.DOCKER && dataPlane == DataPlaneKind.USER_SPACE
         ? Optional.of(
             "warning: containers do not find services by name in the user-space data plane; for"
-                + " that, start a new swarm as root with --data-plane kernel")
+                + " that, "
+                + (Image.runsThisProcess() ? "install the archive and " : "")
+                + "start a new swarm as root with --data-plane kernel")
         : Optional.empty();
   }
 
