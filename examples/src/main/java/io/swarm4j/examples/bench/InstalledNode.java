@@ -27,8 +27,6 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
     implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(10);
-  private static final String QUESTION =
-      "GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
 
   /**
    * Starts a node, and waits until it is ready.
@@ -63,12 +61,29 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
   }
 
   private static boolean isReady(Path socket) {
-    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-      channel.write(ByteBuffer.wrap(QUESTION.getBytes(UTF_8)));
-      byte[] answer = Channels.newInputStream(channel).readAllBytes();
-      return new String(answer, UTF_8).startsWith("HTTP/1.1 200");
-    } catch (IOException notListening) {
+    try {
+      ask(socket, "GET /readyz", "");
+      return true;
+    } catch (IOException notYet) {
       return false;
+    }
+  }
+
+  /** Sends a request with a body in ASCII, and fails unless it succeeds. */
+  static void ask(Path socket, String request, String body) throws IOException {
+    String text =
+        request
+            + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+            + "Content-Type: application/json\r\nContent-Length: "
+            + body.length()
+            + "\r\n\r\n"
+            + body;
+    try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
+      channel.write(ByteBuffer.wrap(text.getBytes(UTF_8)));
+      String answer = new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
+      if (!answer.startsWith("HTTP/1.1 2")) {
+        throw new IOException(request + " was answered with " + answer);
+      }
     }
   }
 

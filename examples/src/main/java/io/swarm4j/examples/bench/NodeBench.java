@@ -24,6 +24,12 @@ final class NodeBench {
   private static final double GOAL_SECONDS = 1;
   private static final String PROCESSES = "runtime = process";
   private static final String INIT = "init = true";
+  private static final int SERVICES = 500;
+  private static final String SERVICE =
+      """
+      {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "web"},
+        "Placement": {"Constraints": ["node.labels.place==none"]}}}
+      """;
 
   private final Map<String, List<InstalledNode>> starts = new LinkedHashMap<>();
   private final List<String> program;
@@ -52,6 +58,7 @@ final class NodeBench {
       for (int i = 0; i < extent.samples(); i++) {
         bench.alone(i, bed);
       }
+      bench.used(extent);
       bench.withOthers(extent.samples());
       List<Measurement> all = new ArrayList<>(bench.figures());
       try (InstalledNode node = bench.start("cli", containers(bed))) {
@@ -75,6 +82,19 @@ final class NodeBench {
     measure("new swarm", "p" + sample, PROCESSES, listen(1), INIT);
     measure("only manager, restart", "p" + sample, PROCESSES, listen(1));
     measure("new swarm, containers", "c" + sample, containers(bed));
+  }
+
+  /** A manager with the log and the history of services that have come and gone. */
+  private void used(Extent extent) throws IOException {
+    try (InstalledNode node = start("used", PROCESSES, listen(1), INIT)) {
+      for (int i = 0; i < extent.of(SERVICES, 2); i++) {
+        InstalledNode.ask(node.socket(), "POST /services/create", SERVICE);
+        InstalledNode.ask(node.socket(), "DELETE /services/web", "");
+      }
+    }
+    for (int i = 0; i < extent.samples(); i++) {
+      measure("restart after 1,000 writes", "used", PROCESSES, listen(1));
+    }
   }
 
   private static String[] containers(TestBed bed) {
