@@ -80,8 +80,11 @@ final class RaftSnapshots implements AutoCloseable {
   private boolean writing;
   private boolean closed;
 
-  /** Ratis drops no entries while a snapshot has them all; the next entry makes up for that. */
-  private boolean compactionOwed;
+  /**
+   * Ratis drops no entries while a snapshot has them all: the next entry from this time on makes up
+   * for that. Null if nothing is owed.
+   */
+  private @Nullable Instant compactFrom;
 
   /** What was read at the start. */
   record Loaded(TermIndex at, View state) {}
@@ -138,7 +141,7 @@ final class RaftSnapshots implements AutoCloseable {
     synchronized (this) {
       marks.clear();
       bytesSince = 0;
-      compactionOwed = true;
+      compactFrom = clock.get().plus(REST); // when the server has started
       schedule(newest.getFile().getFileSize());
     }
     return new Loaded(newest.getTermIndex(), format.read(newest.getFile().getPath()));
@@ -161,18 +164,18 @@ final class RaftSnapshots implements AutoCloseable {
       writing = true;
       bytesSince = 0;
       threads.newThread(() -> write(replica, onTaken)).start();
-    } else if (compactionOwed && hasRested()) {
-      compactionOwed = false;
+    } else if (compactFrom != null && hasCome(compactFrom)) {
+      compactFrom = null;
       threads.newThread(onTaken).start();
     }
   }
 
   private boolean isDue() {
-    return bytesSince >= due || (bytesSince >= dueAfterRest && hasRested());
+    return bytesSince >= due || (bytesSince >= dueAfterRest && hasCome(nextAfterRest));
   }
 
-  private boolean hasRested() {
-    return !clock.get().isBefore(nextAfterRest);
+  private boolean hasCome(Instant time) {
+    return !clock.get().isBefore(time);
   }
 
   /** What follows on a snapshot of that size. */
@@ -227,7 +230,7 @@ final class RaftSnapshots implements AutoCloseable {
         long size = HistoryRoom.write(state, folder(), each -> write(label.at, each));
         synchronized (this) {
           schedule(size);
-          compactionOwed = true;
+          compactFrom = begun;
         }
         then.run();
       }

@@ -151,7 +151,9 @@ class TcpTest {
       group.awaitLeader().writeAndAwait(ServiceSpec.of("s" + i, "image").withLabels(labels));
     }
     TestManager leader = group.awaitLeader();
-    leader.await("a compacted log", copy -> !group.hasEntriesOfTheBeginning(leader.id()));
+    for (int i = 1; group.hasEntriesOfTheBeginning(leader.id()); i++) {
+      group.awaitLeader().writeAndAwait("more" + i);
+    }
 
     TestManager back = group.start(at(freeAddress(), away));
 
