@@ -140,10 +140,34 @@ class HistoryPackerTest {
       assertThat(replica.view().tables().chronicle().urgentWork(size)).isNull();
     }
 
+    assertThat(storedBytes(replica)).isBetween(size * 3 / 4, size);
+    assertThat(StoredHistory.since(replica.view())).isGreaterThan(1);
+  }
+
+  @Test
+  void longTextsCountTowardsTheSizeOnceTheBurstIsOver() {
+    Replica replica = new Replica(commit -> {}).create(MANY);
+    for (TaskState state : List.of(TaskState.PENDING, TaskState.READY, TaskState.RUNNING)) {
+      replica.commit(
+          tx -> {
+            for (Task task : replica.view().tasks()) {
+              String text = task.id().toString().repeat(60);
+              tx.put(task.withStatus(TaskStatus.of(state, NOW, text)));
+            }
+          });
+    }
+
+    replica.now = NOW.plusSeconds(4);
+    replica.create(1);
+
+    assertThat(replica.hasBatchToPack()).isFalse();
+    assertThat(storedBytes(replica)).isBetween(1_000_000L, ClusterSpec.DEFAULT.historyBytes());
+  }
+
+  private static long storedBytes(Replica replica) {
     List<byte[]> parts = new ArrayList<>();
     StoredHistory.parts(replica.view()).forEach(parts::add);
-    assertThat(parts.stream().mapToLong(part -> part.length).sum()).isBetween(size * 3 / 4, size);
-    assertThat(StoredHistory.since(replica.view())).isGreaterThan(1);
+    return parts.stream().mapToLong(part -> part.length).sum();
   }
 
   @Test

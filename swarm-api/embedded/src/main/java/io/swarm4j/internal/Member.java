@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A manager of this JVM, on a loop of its own. */
 public final class Member implements AutoCloseable {
-  /** Ratis alone takes up to 7 s if another manager does not answer. */
+  /** Ratis alone takes over 5 s if a call to another manager is still open. */
   private static final long CLOSE_SECONDS = 15;
 
   final Manager manager;

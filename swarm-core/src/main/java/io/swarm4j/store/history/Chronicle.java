@@ -47,6 +47,9 @@ public final class Chronicle {
   /** Changes that wait in full batches, at most: the feed of changes holds on to more anyway. */
   private static final int MOST_IN_BATCHES = 80_000;
 
+  /** How long they wait at most: until then, their size is only a guess. */
+  private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
+
   /** The part of the history's time that steps may wait. */
   private static final int TIME_PARTS = 16;
 
@@ -83,18 +86,22 @@ public final class Chronicle {
     long mayWait = Math.max(LEAST, size / SIZE_PER_CHANGE);
     long waited = at.getEpochSecond() - last.first().getEpochSecond();
     boolean due = waited > age.toSeconds() / TIME_PARTS;
-    if (last.weight() < Math.min(FULL, mayWait) && !due) {
+    boolean full = due || last.weight() >= Math.min(FULL, mayWait);
+    int overdue = countBefore(at.minus(BATCH_WAITS));
+    if (!full && overdue == 0) {
       return new Chronicle(packed, batches, last, first, firstTime);
     }
     List<FullBatch> all = new ArrayList<>(batches);
-    all.add(new FullBatch(last));
+    if (full) {
+      all.add(new FullBatch(last));
+    }
     long room = due || mayWait < 2 * FULL ? 0 : roomForBatches(size);
-    int pushedOut = countBeyond(all, room);
+    int pushedOut = Math.max(overdue, countBeyond(all, room));
     try {
       return new Chronicle(
               packedAnd(all.subList(0, pushedOut)),
               List.copyOf(all.subList(pushedOut, all.size())),
-              null,
+              full ? null : last,
               first,
               firstTime)
           .within(at.minus(age), size);
@@ -102,6 +109,14 @@ public final class Chronicle {
       LOG.error("the history up to revision {} is lost: it could not be encoded", revision, fault);
       return new Chronicle(List.of(), List.of(), null, revision, at);
     }
+  }
+
+  private int countBefore(Instant time) {
+    int count = 0;
+    while (count < batches.size() && batches.get(count).at().isBefore(time)) {
+      count++;
+    }
+    return count;
   }
 
   private static long roomForBatches(long size) {

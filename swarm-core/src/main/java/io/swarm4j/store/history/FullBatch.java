@@ -1,17 +1,25 @@
 package io.swarm4j.store.history;
 
+import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Steps that are packed once, by the first thread that asks for them. Thread-safe. */
 final class FullBatch {
   private final int weight;
+  private final Instant at;
   private volatile @Nullable Recent waiting;
   private @Nullable PackedSteps packed;
 
   FullBatch(Recent steps) {
     this.weight = steps.weight();
+    this.at = steps.at();
     this.waiting = steps;
+  }
+
+  /** When the last of them was made. */
+  Instant at() {
+    return at;
   }
 
   /** The room that they take, in changes of tasks. */
