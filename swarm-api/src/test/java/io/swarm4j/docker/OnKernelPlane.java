@@ -20,6 +20,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -176,7 +177,10 @@ abstract class OnKernelPlane {
   static TreeSet<String> answers(int tasks, String who, Supplier<String> question) {
     TreeSet<String> answered = new TreeSet<>();
     List<String> failures = new ArrayList<>();
-    for (int i = 0; i < MOST_ROUNDS && failures.size() < MOST_FAILURES; i++) {
+    Instant end = Instant.now().plusSeconds(120); // the evidence is lost if the test times out
+    for (int i = 0;
+        i < MOST_ROUNDS && failures.size() < MOST_FAILURES && Instant.now().isBefore(end);
+        i++) {
       try {
         String said = question.get();
         answered.addAll(said.isEmpty() ? List.of() : List.of(said.split("\\s+")));
