@@ -6,14 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.Diagnosis;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Endpoint.VirtualIp;
+import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Placement;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
 import java.util.ArrayList;
@@ -55,6 +59,31 @@ class KernelNetworksTest extends OnKernelPlane {
         .as("not on the ingress network")
         .hasSize(1);
     remove("hermit");
+  }
+
+  @Test
+  void aTaskIsReachedAtOnceByAnAddressThatWasOnAnotherNodeBefore() {
+    // Eight addresses: three of nodes, four of the global service, and one that goes round.
+    IpPool narrow =
+        new IpPool(Subnet.parse("10.0.4.0/24"), Subnet.parse("10.0.4.8/29"), null, Map.of());
+    swarm
+        .networks()
+        .create(NetworkSpecBuilder.builder().name("narrow").pools(List.of(narrow)).build());
+    EndpointSpec byName = new EndpointSpec(EndpointSpec.EndpointMode.DNSRR, List.of());
+    ServiceSpec anchor = web("anchor").withMode(new ServiceMode.Global());
+    run(anchor.withTask(anchor.task().withNetworks(List.of(NetworkAttachmentSpec.of("narrow")))));
+    run(placed("former", "w2", "narrow").withEndpoint(byName));
+    Ip address = running("former").get(0).attachments().get(0).address();
+    assertThat(answers("former", 1, "http://anchor/", 3)).hasSize(3);
+    remove("former");
+
+    run(placed("heir", "w1", "narrow").withEndpoint(byName));
+
+    assertThat(running("heir").get(0).attachments().get(0).address()).isEqualTo(address);
+    String ask = "curl -sS -m 5 --retry 5 --retry-connrefused http://" + address + "/";
+    assertThat(HOSTS.host(0).shell(ask)).isEqualTo("heir-1");
+    remove("heir");
+    remove("anchor");
   }
 
   @Test

@@ -59,7 +59,7 @@ final class HostDevices {
     overlays.forEach(this::giveIpv6);
     for (Overlay overlay : overlays) {
       List<Remote> known = fresh.contains(overlay.vxlan()) ? List.of() : remotes(overlay);
-      entries(OverlayDevices.changes(overlay.vxlan(), known, overlay.remotes()));
+      entries(OverlayDevices.changes(known, overlay));
     }
   }
 
@@ -86,7 +86,7 @@ final class HostDevices {
         giveIpv6(overlay);
       }
       List<Remote> remotes = known == null ? List.of() : known.remotes();
-      entries(OverlayDevices.changes(overlay.vxlan(), remotes, overlay.remotes()));
+      entries(OverlayDevices.changes(remotes, overlay));
     }
   }
 

@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * The bridges and VXLAN devices of a node, with the entries that tell where each address is.
  *
- * <p>Nothing is learned and nothing is flooded: the VXLAN device itself answers who has an address
- * of another node, and sends to the one node that has it. The link-layer address of whoever is on
- * an overlay follows from the address, so it need not be told to anybody.
+ * <p>The VXLAN device learns nothing and floods nothing: it answers who has an address of another
+ * node, and sends to the one node that has it. The link-layer address of whoever is on an overlay
+ * follows from the address, so it need not be told to anybody.
  */
 final class OverlayDevices {
   /** What VXLAN over IPv4 adds to each packet, in bytes. */
@@ -128,7 +128,9 @@ final class OverlayDevices {
    * Both lists are in the order of their addresses. Whoever has an IPv6 address has one of IPv4,
    * too, and with it the entry that tells at which node its link-layer address is.
    */
-  static Entries changes(String vxlan, List<Remote> before, List<Remote> after) {
+  static Entries changes(List<Remote> before, Overlay overlay) {
+    String vxlan = overlay.vxlan();
+    List<Remote> after = overlay.remotes();
     if (before == after) {
       return new Entries(List.of(), List.of());
     }
@@ -142,7 +144,7 @@ final class OverlayDevices {
         Ip gone = before.get(b).address();
         ip.add("neigh del " + gone + " dev " + vxlan);
         if (gone.isV4()) {
-          bridge.add("fdb del " + linkAddress(gone) + " dev " + vxlan);
+          bridge.addAll(forget(gone, overlay));
         }
       } else if (order > 0 || !before.get(b).equals(after.get(a))) {
         Remote here = after.get(a);
@@ -163,6 +165,19 @@ final class OverlayDevices {
       a += order >= 0 ? 1 : 0;
     }
     return new Entries(ip, bridge);
+  }
+
+  /**
+   * The bridge has learned that an address is behind the VXLAN device, if anything came from there.
+   * Were that to stay, a task of this node that gets the address next would hear nothing from other
+   * nodes for five minutes, unless it spoke first. Only an entry that is there can be deleted.
+   */
+  private static List<String> forget(Ip gone, Overlay overlay) {
+    String entry = linkAddress(gone) + " dev " + overlay.vxlan();
+    if (gone.equals(overlay.address())) {
+      return List.of("fdb del " + entry); // the bridge's entry is that for itself by now
+    }
+    return List.of("fdb replace " + entry + " master static", "fdb del " + entry + " self master");
   }
 
   /** Which of two lists has the lower address next; below 0 for the first, 0 for both. */

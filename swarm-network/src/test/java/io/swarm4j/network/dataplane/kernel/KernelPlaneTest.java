@@ -392,6 +392,16 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aNodeIsReachedByAnAddressThatAnotherNodeHadAMomentAgo() throws Exception {
+    assertThat(hosts.get("h2", A, 80)).isEqualTo("a");
+    Overlay taken = new Overlay(VNI, SUBNET, NODE2, remotes(2, B));
+
+    apply(0, new KernelConfig(2, List.of(taken), List.of(), Set.of(A), List.of()));
+
+    assertThat(hosts.get("h1", A, 80)).isEqualTo("a");
+  }
+
+  @Test
   void aWithdrawnTaskGetsNoNewConnection() throws Exception {
     serve(2, A, B);
     serve(3, B);
