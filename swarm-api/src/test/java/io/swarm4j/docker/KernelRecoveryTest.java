@@ -57,6 +57,36 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
+  void namesAreAnsweredOnceAnotherProgramOfTheHostHasGivenUpTheirPort() throws Exception {
+    run(placed("asker", "w1", "backend"));
+    NODES.get(1).detach();
+    swarm.nodes().halt("w1");
+    Host host = HOSTS.host(1);
+    Process other =
+        new ProcessBuilder(
+                "nsenter", "--net=" + host.network(), "busybox", "httpd", "-f", "-p", "53")
+            .start();
+    try {
+      host.shell(AWAIT.formatted("curl -s http://127.0.0.1:53/ > /dev/null"));
+      swarm.nodes().join(NodeOptions.worker("w1"));
+      awaitState("w1", NodeState.READY);
+      converged("asker");
+      run(placed("neighbor", "w1", "backend"));
+
+      assertThat(swarm.doctor().check().get(1).differences())
+          .isNotEmpty()
+          .allMatch(found -> found.place().startsWith("name server "));
+    } finally {
+      other.destroyForcibly().waitFor();
+    }
+
+    assertThat(answers("asker", 1, "http://neighbor/", 1)).containsExactly("neighbor-1");
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+    remove("asker");
+    remove("neighbor");
+  }
+
+  @Test
   void rulesThatAFirewallHasFlushedComeBackByThemselves() {
     HOSTS.host(1).shell("nft delete table ip swarm4j");
 

@@ -170,7 +170,12 @@ abstract class OnKernelPlane {
   /** Who answers a task, until so many have. */
   static TreeSet<String> answers(String service, int slot, String url, int tasks) {
     String six = "for i in $(seq 6); do curl -s -S -m 5 " + url + " || true; done";
-    return answers(tasks, service + "." + slot, () -> in(service, slot, six));
+    try {
+      return answers(tasks, service + "." + slot, () -> in(service, slot, six));
+    } catch (AssertionError unanswered) {
+      String once = "cat /etc/resolv.conf /proc/net/arp; curl -s -S -m 8 " + url + " 2>&1; true";
+      throw new AssertionError("asked once more: " + in(service, slot, once), unanswered);
+    }
   }
 
   /** Asks until so many have answered; says what there is to see if they do not. */

@@ -4,13 +4,11 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
-import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.network.dataplane.Difference;
-import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
@@ -30,10 +28,8 @@ import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -54,11 +50,9 @@ final class KernelLife {
   private final DockerRuntime runtime;
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
-  private volatile @Nullable DnsServer names;
+  private volatile @Nullable KernelNameSockets names;
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
-  private volatile Set<InetSocketAddress> asked = Set.of();
-  private volatile Set<InetSocketAddress> listening = Set.of();
 
   KernelLife(
       DockerRuntime.Builder containers,
@@ -113,17 +107,23 @@ final class KernelLife {
   void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
     View start = states.get();
-    KernelNode made = new KernelNode(id, plane, loop, start, this::listen);
-    names =
+    KernelNode made =
+        new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
+    DnsServer server =
         DnsServer.builder(address, new Discovery(states), holders, Chance.secure())
             .upstreams(ResolvConf::nameServers)
             .askers(new AskingContainers(id, states, made))
             .onThread(enter)
             .build();
+    names = new KernelNameSockets(server, loop);
     loop.execute(() -> follow(made, start, states, feed));
     loop.schedule(FLUSH_CHECK, this::watchForFlush);
     loop.schedule(WEAR_CHECK, this::watchForWear);
     node.complete(made);
+  }
+
+  private KernelNameSockets names() {
+    return Objects.requireNonNull(names, "the node has not begun");
   }
 
   private void watchForFlush() {
@@ -176,20 +176,6 @@ final class KernelLife {
             });
   }
 
-  private void listen(Map<NetworkId, Overlay> overlays) {
-    Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
-    overlays.forEach(
-        (network, overlay) ->
-            addresses.put(
-                new InetSocketAddress(overlay.address().toInetAddress(), ResolvConf.PORT),
-                List.of(network)));
-    DnsServer server = names;
-    if (server != null) {
-      asked = Set.copyOf(addresses.keySet());
-      server.listen(addresses).thenAccept(result -> listening = result.open().keySet());
-    }
-  }
-
   List<Fault> unsupported(NetworkSpec spec) {
     return plane.unsupported(spec);
   }
@@ -200,10 +186,7 @@ final class KernelLife {
         .thenApply(
             kernel -> {
               List<Difference> found = new ArrayList<>(kernel);
-              asked.stream()
-                  .filter(address -> !listening.contains(address))
-                  .forEach(
-                      address -> found.add(new Difference("name server " + address, "open", "")));
+              found.addAll(names().differences());
               for (PortProblem problem : portProblems()) {
                 found.add(
                     new Difference(

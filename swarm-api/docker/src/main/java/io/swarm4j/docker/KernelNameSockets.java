@@ -1,0 +1,98 @@
+package io.swarm4j.docker;
+
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dns.DnsServer;
+import io.swarm4j.network.dns.ResolvConf;
+import io.swarm4j.time.Loop;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a name server listening on the bridges of a node's overlays. An address that cannot be
+ * opened, as when another program of the host has the port, is tried again. Thread-safe.
+ */
+final class KernelNameSockets implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelNameSockets.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+
+  private final DnsServer server;
+  private final Loop loop;
+  private Map<InetSocketAddress, List<NetworkId>> wanted = Map.of();
+  private boolean retrying;
+
+  /** What could not be opened at the last try, and why. */
+  private volatile Map<InetSocketAddress, String> closed = Map.of();
+
+  KernelNameSockets(DnsServer server, Loop loop) {
+    this.server = server;
+    this.loop = loop;
+  }
+
+  /** On these overlays and on no others. On the loop. */
+  void listenOn(Map<NetworkId, Overlay> overlays) {
+    Map<InetSocketAddress, List<NetworkId>> addresses = new LinkedHashMap<>();
+    overlays.forEach(
+        (network, overlay) ->
+            addresses.put(
+                new InetSocketAddress(overlay.address().toInetAddress(), ResolvConf.PORT),
+                List.of(network)));
+    wanted = addresses;
+    listen();
+  }
+
+  private void listen() {
+    server.listen(wanted).thenAccept(result -> loop.execute(() -> learn(result.failures())));
+  }
+
+  private void learn(List<DnsServer.Failure> failures) {
+    Map<InetSocketAddress, String> now = new LinkedHashMap<>();
+    for (DnsServer.Failure failure : failures) {
+      Throwable cause = Objects.requireNonNullElse(failure.cause().getCause(), failure.cause());
+      now.put(failure.address(), String.valueOf(cause.getMessage()));
+      if (!closed.containsKey(failure.address())) {
+        LOG.warn(
+            "containers find no names until the name server can listen on {}: {}; have other name"
+                + " servers of this host listen on their own addresses only",
+            text(failure.address()),
+            cause.getMessage());
+      }
+    }
+    closed = now;
+    if (!now.isEmpty() && !retrying) {
+      retrying = true;
+      loop.schedule(RETRY, this::retry);
+    }
+  }
+
+  private void retry() {
+    retrying = false;
+    listen();
+  }
+
+  /** The addresses that are not open. */
+  List<Difference> differences() {
+    List<Difference> found = new ArrayList<>();
+    closed.forEach(
+        (address, why) -> found.add(new Difference("name server " + text(address), "open", why)));
+    return found;
+  }
+
+  /** Ends the server. */
+  @Override
+  public void close() {
+    server.close();
+  }
+
+  private static String text(InetSocketAddress address) {
+    return address.getHostString() + ":" + address.getPort();
+  }
+}
