@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.testing.Surroundings;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -85,6 +87,18 @@ class InstalledNodeTest {
     Process process = builder.start();
     started.add(process);
     return process;
+  }
+
+  @Test
+  void theProgramAsTheBuildRewritesItKnowsItsVersionAndRunsANode() throws Exception {
+    Path classes = Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path program = classes.resolveSibling("swarm4j.jar");
+    Surroundings.require(Files.exists(program), "the packed program: run `./mvnw verify`");
+    Files.copy(program, home.resolve("lib/swarm4j.jar"), StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(start("--version").inputReader(UTF_8).readLine())
+        .matches("swarm4j \\d+\\.\\d+\\.\\S+");
+    aNodeRunsAsItsFileSaysUntilItIsToldToEnd();
   }
 
   @Test

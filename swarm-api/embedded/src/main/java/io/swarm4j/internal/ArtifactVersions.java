@@ -7,6 +7,7 @@ import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
@@ -65,10 +66,13 @@ public final class ArtifactVersions {
 
   /** The version of an artifact of this library. */
   public static String of(String artifact) {
+    return find(artifact).orElse("without a version, from folders of classes");
+  }
+
+  /** The same; empty for folders of classes. */
+  public static Optional<String> find(String artifact) {
     Set<String> versions = versionsOf(artifact, ArtifactVersions.class.getClassLoader());
-    return versions.isEmpty()
-        ? "without a version, from folders of classes"
-        : String.join(", ", versions);
+    return versions.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", versions));
   }
 
   private static Set<String> versionsOf(String artifact, ClassLoader loader) {

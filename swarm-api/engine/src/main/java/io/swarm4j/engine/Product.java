@@ -1,16 +1,14 @@
 package io.swarm4j.engine;
 
+import io.swarm4j.internal.ArtifactVersions;
+
 /** What this engine calls itself. */
 final class Product {
   static final String NAME = "Swarm4J";
 
-  /** Of the library; where it does not run from its jar, of the source tree. */
-  static final String VERSION = version();
+  /** Of the library, in numbers alone, which clients compare; 0.1.0 for folders of classes. */
+  static final String VERSION =
+      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.1.0");
 
   private Product() {}
-
-  private static String version() {
-    String version = Product.class.getPackage().getImplementationVersion();
-    return version == null ? "0.1.0" : version;
-  }
 }

@@ -3,10 +3,10 @@ package io.swarm4j.server;
 import io.swarm4j.internal.ArtifactVersions;
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} prints. */
+/** What {@code --version} prints: the program's own classes are packed without their version. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {
-    return new String[] {"swarm4j " + ArtifactVersions.of("swarm4j-server")};
+    return new String[] {"swarm4j " + ArtifactVersions.of("swarm-node")};
   }
 }
