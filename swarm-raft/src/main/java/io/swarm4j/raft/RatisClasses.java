@@ -51,8 +51,13 @@ final class RatisClasses {
 
   /** Sets up what a member's start waits for after its transport. */
   static void loadStorage() {
-    ManagementFactory.getPlatformMBeanServer(); // each member registers there
+    loadJmx();
     initialize(SegmentedRaftLogOutputStream.class);
+  }
+
+  /** Each member registers there, but for that of an installed node: its build empties this. */
+  private static void loadJmx() {
+    ManagementFactory.getPlatformMBeanServer();
   }
 
   private static void initialize(Class<?> type) {

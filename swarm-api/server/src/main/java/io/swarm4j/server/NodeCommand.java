@@ -210,7 +210,7 @@ public class NodeCommand implements Callable<Integer> {
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
-        metrics.begin();
+        metrics.follow();
         work.accept(node, signal);
       }
     }

@@ -24,8 +24,7 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
   private final NodeSeat seat;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
-  private final JvmGcMetrics collections = new JvmGcMetrics();
-  private boolean begun;
+  private @Nullable JvmGcMetrics collections;
   private @Nullable Swarm followed;
   private @Nullable SwarmMetrics metrics;
 
@@ -33,12 +32,9 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
     this.seat = seat;
   }
 
-  /** Begins to count, if it has not begun. That takes a moment, in which a node can be ready. */
-  synchronized void begin() {
-    if (begun) {
-      return;
-    }
-    begun = true;
+  /** Left to the first scrape: it takes long, and a rate needs an earlier sample anyway. */
+  private void watchProcess() {
+    collections = new JvmGcMetrics();
     collections.bindTo(registry);
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
@@ -48,11 +44,13 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
     Gauge.builder("swarm.node.ready", () -> seat.troubles().isEmpty() ? 1 : 0)
         .description("1 while this node does its part in the swarm, else 0; /readyz says why")
         .register(registry);
-    follow();
   }
 
-  /** A node may become a manager, or a member of another swarm, at any time. */
-  private void follow() {
+  /**
+   * Counts what happens in the node's present swarm from now on. It may become a manager, or a
+   * member of another swarm, at any time.
+   */
+  synchronized void follow() {
     Swarm present = seat.swarm();
     if (Objects.equals(present, followed)) {
       return;
@@ -69,7 +67,9 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
 
   @Override
   public synchronized String get() {
-    begin();
+    if (collections == null) {
+      watchProcess();
+    }
     follow();
     return registry.scrape();
   }
@@ -79,7 +79,9 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
     if (metrics != null) {
       metrics.close();
     }
-    collections.close();
+    if (collections != null) {
+      collections.close();
+    }
     registry.close();
   }
 }

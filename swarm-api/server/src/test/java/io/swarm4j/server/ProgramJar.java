@@ -43,6 +43,7 @@ final class ProgramJar {
     }
     files.replaceAll(
         (name, file) -> OLD.matcher(name).matches() ? ArchivableClasses.renewed(file) : file);
+    WithoutJmx.applyTo(files);
     files.putAll(
         Desugaring.of(
             files.keySet().stream().filter(DESUGARED.asMatchPredicate()).map(files::get).toList()));
