@@ -13,6 +13,7 @@ module io.swarm4j {
       io.swarm4j.node;
   exports io.swarm4j.internal to
       io.swarm4j.docker,
+      io.swarm4j.engine,
       io.swarm4j.junit,
       io.swarm4j.node,
       io.swarm4j.process,
