@@ -18,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -143,19 +144,25 @@ final class DataDirectory implements AutoCloseable {
    * @param except ids of tasks that stay
    */
   void clear(ProcessTree tree, Set<String> except) throws IOException {
+    List<TaskCgroup> groups = new ArrayList<>();
+    Set<Long> members = new HashSet<>();
+    Set<Long> leaders = new HashSet<>();
     for (Path folder : entries(root.resolve("tasks"), except)) {
       TaskRecord left = TaskRecord.read(folder);
       TaskCgroup group = new TaskCgroup(left.cgroups());
-      List<Long> members = group.pids();
-      boolean alive = left.isAlive();
-      tree.killAll(
-          process ->
-              members.contains(process.pid())
-                  || (alive && process.session() == left.pid())
-                  || (alive && process.pid() == left.pid()));
-      group.remove();
+      groups.add(group);
+      members.addAll(group.pids());
+      if (left.isAlive()) {
+        leaders.add(left.pid());
+      }
     }
-    tree.killAll(process -> isOurs(process, except));
+    tree.killAll(
+        process ->
+            members.contains(process.pid())
+                || leaders.contains(process.pid())
+                || leaders.contains(process.session())
+                || isOurs(process, except));
+    groups.forEach(TaskCgroup::remove);
     for (Path folder : entries(memory, except)) {
       Folders.delete(folder);
     }

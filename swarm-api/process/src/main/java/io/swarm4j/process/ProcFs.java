@@ -15,6 +15,7 @@ final class ProcFs {
   private static final String MARK = MarkedProcess.VARIABLE + "=";
   private static final int PROCESS_GROUP = 2;
   private static final int SESSION = 3;
+  private static final int THREADS = 17;
   private static final int START_TICKS = 19;
 
   /** Signals 32 and 33, which belong to the C library; it has what it starts ignore them. */
@@ -96,7 +97,8 @@ final class ProcFs {
       return Optional.empty();
     }
     String[] fields = text.substring(name + 2).split(" ");
-    return fields[0].equals("Z") || fields[0].equals("X") ? Optional.empty() : Optional.of(fields);
+    boolean dead = fields[0].equals("Z") || fields[0].equals("X"); // says of its first thread
+    return dead && Integer.parseInt(fields[THREADS]) <= 1 ? Optional.empty() : Optional.of(fields);
   }
 
   private static String mark(long pid) {

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -20,7 +23,10 @@ import org.slf4j.LoggerFactory;
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
   private static final long KILL_SECONDS = 5;
-  private static final int MOST_ROUNDS = 20;
+  private static final int MOST_ROUNDS = 24;
+
+  /** Rounds without a wait: most processes are dead by the time of the next look. */
+  private static final int QUICK_ROUNDS = 4;
 
   private final AtomicLong asked = new AtomicLong();
   private final Object scanning = new Object();
@@ -88,22 +94,26 @@ final class ProcessTree {
       if (left.isEmpty()) {
         return;
       }
-      awaitEnd(left.stream().flatMap(process -> ProcessHandle.of(process.pid()).stream()).toList());
+      List<ProcessHandle> handles =
+          left.stream().flatMap(process -> ProcessHandle.of(process.pid()).stream()).toList();
+      handles.forEach(ProcessHandle::destroyForcibly);
+      if (round >= QUICK_ROUNDS) {
+        awaitEnd(handles);
+      }
     }
     LOG.warn("some processes of a task cannot be killed");
   }
 
+  /** Java takes 300 ms to notice the end of a process that is not its child, if it is reaped. */
   private static void awaitEnd(List<ProcessHandle> handles) {
-    handles.forEach(ProcessHandle::destroyForcibly);
-    for (ProcessHandle handle : handles) {
-      try {
-        handle.onExit().get(1, TimeUnit.SECONDS);
-      } catch (InterruptedException stop) {
-        Thread.currentThread().interrupt();
-        return;
-      } catch (Exception slow) {
-        LOG.debug("pid={} takes its time to die", handle.pid());
-      }
+    try {
+      CompletableFuture.allOf(
+              handles.stream().map(ProcessHandle::onExit).toArray(CompletableFuture[]::new))
+          .get(1, TimeUnit.SECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException slow) {
+      LOG.debug("processes {} take their time to die", handles);
     }
   }
 
