@@ -32,13 +32,16 @@ final class EngineNetworks {
   /**
    * Makes a network, unless it is there.
    *
+   * @return whether it was made
    * @throws com.github.dockerjava.api.exception.DockerException if the engine refuses
    */
-  void provide(String name, Overlay overlay, int mtu) {
+  boolean provide(String name, Overlay overlay, int mtu) {
     Map<String, String> options = options(overlay, mtu);
-    if (!isThere(name, overlay, options)) {
+    boolean missing = !isThere(name, overlay, options);
+    if (missing) {
       create(name, overlay, options);
     }
+    return missing;
   }
 
   /** Whether it is gone: it stays while the engine uses it, or does not answer. */

@@ -106,7 +106,9 @@ final class KernelNetworking implements ContainerNetworking {
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
     used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
     try {
-      networks.provide(name, overlay, mtu);
+      if (networks.provide(name, overlay, mtu)) {
+        await(node.thenCompose(KernelNode::restoreBridges), "the bridge of " + name);
+      }
     } catch (DockerException refused) {
       throw failure("cannot make the network " + name + ": " + EngineFailures.text(refused));
     }
@@ -155,7 +157,9 @@ final class KernelNetworking implements ContainerNetworking {
     node.thenAccept(present -> present.ended(task));
     unused.addAll(Objects.requireNonNullElse(used.remove(task), Set.of()));
     used.values().forEach(unused::removeAll);
-    unused.removeIf(networks::remove); // what stays is tried with the next task
+    if (unused.removeIf(networks::remove)) { // what stays is tried with the next task
+      node.thenAccept(KernelNode::restoreBridges);
+    }
   }
 
   private static TaskFailure failure(String detail) {

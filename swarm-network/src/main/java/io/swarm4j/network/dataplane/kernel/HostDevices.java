@@ -226,6 +226,17 @@ final class HostDevices {
     return found;
   }
 
+  /** Whether each overlay has its bridge, with its VXLAN device on it. */
+  boolean areJoined(List<Overlay> overlays) {
+    Map<String, Link> present = host.links().ours();
+    return overlays.stream()
+        .allMatch(
+            overlay -> {
+              Link vxlan = present.get(overlay.vxlan());
+              return vxlan != null && vxlan.master().equals(overlay.bridge());
+            });
+  }
+
   /** Removes all that are ours. */
   void removeAll() {
     host.ip(

@@ -388,6 +388,22 @@ public final class KernelNode {
             });
   }
 
+  /**
+   * Comes after an engine has made or removed a network. It makes a bridge of its own if the
+   * overlay's has just gone, and takes that away with the network, whoever uses it by then.
+   *
+   * @return completes once the overlays in force are whole, or are being put in place anew
+   */
+  public CompletionStage<Void> restoreBridges() {
+    return plane
+        .restoreBridges()
+        .exceptionally(
+            failure -> {
+              loop.execute(this::touch);
+              return null;
+            });
+  }
+
   /** The longest packet, in bytes, that overlays carry as one. */
   public CompletionStage<Integer> mtu() {
     return plane.mtu();

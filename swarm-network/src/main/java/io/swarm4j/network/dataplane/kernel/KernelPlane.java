@@ -117,9 +117,7 @@ public final class KernelPlane implements AutoCloseable {
           }
           List<Difference> found = kernel.differences(present);
           if (repair && !found.isEmpty()) {
-            certain = false;
-            kernel.replace(present);
-            certain = true;
+            restore(present);
           }
           return found;
         });
@@ -140,11 +138,27 @@ public final class KernelPlane implements AutoCloseable {
           } else if (kernel.hasTable()) {
             return kernel.reopenFirewall();
           }
-          certain = false;
-          kernel.replace(present);
-          certain = true;
+          restore(present);
           return true;
         });
+  }
+
+  /** Puts the configuration in place again if an overlay has lost its bridge, or has another. */
+  CompletionStage<Void> restoreBridges() {
+    return onLoop(
+        () -> {
+          KernelConfig present = inForce;
+          if (present != null && certain && !kernel.devices().areJoined(present.overlays())) {
+            restore(present);
+          }
+          return null;
+        });
+  }
+
+  private void restore(KernelConfig present) {
+    certain = false;
+    kernel.replace(present);
+    certain = true;
   }
 
   /**

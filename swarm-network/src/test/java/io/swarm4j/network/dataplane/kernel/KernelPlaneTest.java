@@ -402,6 +402,18 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aBridgeThatAnEngineHasMadeInPlaceOfOursBecomesPartOfTheOverlay() throws Exception {
+    serve(2, A, B);
+    String anew = "ip link del $0; ip link add $0 type bridge; ip addr add $1/24 dev $0";
+    hosts.run("h1", "sh", "-c", anew, "s4jb4097", NODE1.toString());
+
+    planes.get(0).restoreBridges().toCompletableFuture().get(60, TimeUnit.SECONDS);
+
+    assertThat(hosts.answers("ext", "10.77.0.1", 8080, 4)).containsExactly("a", "b");
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
   void aWithdrawnTaskGetsNoNewConnection() throws Exception {
     serve(2, A, B);
     serve(3, B);
