@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.model.FileTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.FileVisitor;
@@ -27,15 +28,18 @@ public final class Folders {
 
   /** Makes the folder, and those above it, so that only this user can enter it. */
   public static Path createPrivate(Path folder) throws IOException {
-    if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
-      Files.setPosixFilePermissions(folder, PRIVATE);
-      return folder;
-    }
     Path parent = folder.getParent();
-    if (parent != null) {
+    if (parent != null && !Files.isDirectory(parent)) {
       Files.createDirectories(parent);
     }
-    return Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(PRIVATE));
+    try {
+      return Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(PRIVATE));
+    } catch (FileAlreadyExistsException taken) { // perhaps by another thread, a moment ago
+      if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
+        throw taken;
+      }
+      return Files.setPosixFilePermissions(folder, PRIVATE);
+    }
   }
 
   /**
