@@ -86,6 +86,20 @@ class SwarmMetricsTest {
   }
 
   @Test
+  void aTaskThatWasBeingStoppedWhenItsNodeWasLostDoesNotCountAsRunning() {
+    sim.behave("slow", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(5)));
+    create(ServiceSpec.of("web", "slow").withReplicas(2).withConstraint("node.hostname==w1"));
+    sim.converged("web");
+    sim.services().scale("web", 1);
+    sim.pass(Duration.ofSeconds(1));
+
+    sim.nodes().halt("w1");
+    sim.pass(LONG);
+
+    assertThat(value("swarm.tasks", "service", "web", "state", "running")).isZero();
+  }
+
+  @Test
   void aServiceThatFollowsOneOfItsNameIsCountedWhileThatEnds() {
     sim.behave("slow", SimulatedImage.INSTANT.withStopDelay(Duration.ofSeconds(5)));
     create(ServiceSpec.of("web", "slow").withReplicas(3));

@@ -1,5 +1,7 @@
 package io.swarm4j.micrometer;
 
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
@@ -61,11 +63,11 @@ final class TaskCounts {
       counted = view;
       byPhase.clear();
       waiting.clear();
-      view.tasks().forEach(this::count);
+      view.tasks().forEach(task -> count(task, view));
     }
   }
 
-  private void count(Task task) {
+  private void count(Task task, View view) {
     Phase phase = Phase.of(task.state());
     if (phase == null) {
       return;
@@ -75,7 +77,9 @@ final class TaskCounts {
       waiting.merge(reason.getClass(), 1, Integer::sum);
     }
     // What a lost node was last heard to run does not make up for what is missing elsewhere.
-    if (!(reason instanceof Reason.NodeLost)) {
+    Node node = task.nodeId() == null ? null : view.node(task.nodeId());
+    boolean down = node != null && node.status().state() == NodeState.DOWN;
+    if (!down && !(reason instanceof Reason.NodeLost)) {
       byPhase
           .computeIfAbsent(task.serviceId(), service -> new EnumMap<>(Phase.class))
           .merge(phase, 1, Integer::sum);
