@@ -381,7 +381,7 @@ public final class StoreTransaction implements Transaction {
     if (age.isZero()) {
       return result(Chronicle.EMPTY);
     }
-    Noted noted = hasWrittenTasksOnly() ? Noted.ofTasks(net) : Noted.of(net);
+    Noted noted = hasWrittenTasksOnly() ? Noted.ofTasks(net) : Noted.of(net, Payloads::bytes);
     if (noted.changes().isEmpty()) {
       return result();
     }

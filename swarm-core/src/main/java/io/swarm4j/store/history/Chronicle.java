@@ -39,7 +39,7 @@ public final class Chronicle {
   private static final int SIZE_PER_CHANGE = 512;
 
   /** About as many bytes as a change of a task takes once it is packed. */
-  private static final int BYTES_PER_CHANGE = 32;
+  static final int BYTES_PER_CHANGE = 32;
 
   /** The part of the history's size that full batches may take while they wait. */
   private static final int SIZE_PARTS = 3;

@@ -3,6 +3,7 @@ package io.swarm4j.store.history;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.Change;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * What a chronicle holds on to of a commit, until it is packed.
@@ -20,12 +21,19 @@ public record Noted(List<Change> changes, int weight) {
   /** The same for a task that was deleted, of which more is kept. */
   private static final int WEIGHT_OF_DELETED = 3;
 
-  /** Of any changes. */
-  public static Noted of(List<Change> all) {
+  /**
+   * Of any changes.
+   *
+   * @param payload the bytes of texts and contents that a change brings
+   */
+  public static Noted of(List<Change> all, ToLongFunction<Change> payload) {
     List<Change> ofNote = all.stream().filter(Undo::isOfNote).toList();
     int weight = 0;
     for (Change change : ofNote) {
-      weight += change.latest() instanceof Task ? weightOfTask(change) : WEIGHT_OF_OTHERS;
+      weight +=
+          change.latest() instanceof Task
+              ? weightOfTask(change)
+              : weightOfOther(payload.applyAsLong(change));
     }
     return new Noted(ofNote, weight);
   }
@@ -38,6 +46,10 @@ public record Noted(List<Change> changes, int weight) {
     return all.stream().anyMatch(Undo::isOfNote)
         ? new Noted(all, all.size() * weightOfTask(all.get(all.size() - 1)))
         : NOTHING;
+  }
+
+  private static int weightOfOther(long bytes) {
+    return (int) Math.max(WEIGHT_OF_OTHERS, bytes / Chronicle.BYTES_PER_CHANGE);
   }
 
   private static int weightOfTask(Change change) {
