@@ -15,7 +15,7 @@ import java.util.List;
  * Cluster#featureLevel}.
  */
 public final class FeatureLevel {
-  /** That of version ec353f5, which did not know of levels. */
+  /** That of version 0.1.0, which did not know of levels. */
   public static final int FIRST = 1;
 
   /** The newest one that this version knows. */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param message the same in words
  * @param parameters what it was given, without defaults
  * @param reachesLaterNodes whether nodes that join after its end run it, too, if it is to run on
- *     all; false if it goes on, or version ec353f5 ended it
+ *     all; false if it goes on, or version 0.1.0 ended it
  */
 @RecordBuilder
 public record JobRun(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param rollouts what became of its updates and rollbacks, newest first, at most {@value
  *     #MOST_ROLLOUTS}
  * @param envKnownFrom first version of the spec that tells which variables of the image are hidden,
- *     and the order of the others; 0 for none: version ec353f5 left that out
+ *     and the order of the others; 0 for none: version 0.1.0 left that out
  * @param repeated whether a client of the Docker Engine API has sent the present spec once more, so
  *     that it sees that as the previous one, too; a rollback still returns to an earlier one
  */
@@ -48,7 +48,7 @@ public record Service(
   /** How many roll-outs are remembered. */
   public static final int MOST_ROLLOUTS = 10;
 
-  /** A service as version ec353f5 stored it. */
+  /** A service as version 0.1.0 stored it. */
   public Service(
       ServiceId id,
       Meta meta,

@@ -104,7 +104,7 @@ public final class OutdatedTasks {
   }
 
   /**
-   * A spec of version ec353f5 with what that left out of the environment, as the first later spec
+   * A spec of version 0.1.0 with what that left out of the environment, as the first later spec
    * has it that says something.
    */
   private static TaskSpec withEnv(Service service, TaskSpec old) {

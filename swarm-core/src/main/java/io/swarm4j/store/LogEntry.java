@@ -18,7 +18,7 @@ import java.util.List;
  * @param requests numbers of requests of other managers that are part of it: how these learn that a
  *     request was carried out, whatever becomes of the answer
  * @param authors who had asked for what; empty for what the engine did by itself, and in entries of
- *     version ec353f5
+ *     version 0.1.0
  */
 @Internal
 public record LogEntry(

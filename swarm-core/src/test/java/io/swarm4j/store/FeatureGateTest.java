@@ -35,7 +35,7 @@ class FeatureGateTest {
   private static final Cluster NEW =
       new Cluster(new ClusterId(1, 1), Meta.NEW, ClusterSpec.DEFAULT);
 
-  /** What version ec353f5 does not know. */
+  /** What version 0.1.0 does not know. */
   private static final Service NEWER =
       service("newer", new HealthTimes(Duration.ofSeconds(3), null, 0, null, null));
 
@@ -57,7 +57,7 @@ class FeatureGateTest {
         null);
   }
 
-  /** A transaction on a swarm that has come from version ec353f5. */
+  /** A transaction on a swarm that has come from version 0.1.0. */
   private static StoreTransaction upgraded(Node... nodes) {
     List<StoreObject> objects = new ArrayList<>(List.of(nodes));
     objects.add(NEW.withFeatureLevel(FeatureLevel.FIRST));

@@ -6,9 +6,9 @@ import io.swarm4j.internal.ArtifactVersions;
 final class Product {
   static final String NAME = "Swarm4J";
 
-  /** Of the library, in numbers alone, which clients compare; 0.1.0 for folders of classes. */
+  /** Of the library, in numbers alone, which clients compare; 0.3.0 for folders of classes. */
   static final String VERSION =
-      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.1.0");
+      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.3.0");
 
   private Product() {}
 }
