@@ -136,7 +136,7 @@ class FeatureGateTest {
 
     assertThatThrownBy(() -> codec.decode(StoreObject.class, bytes))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("feature level 3")
-        .hasMessageContaining("levels up to 2");
+        .hasMessageContaining("feature level " + (FeatureLevel.LATEST + 1))
+        .hasMessageContaining("levels up to " + FeatureLevel.LATEST);
   }
 }
