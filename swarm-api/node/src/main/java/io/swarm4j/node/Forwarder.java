@@ -337,11 +337,6 @@ final class Forwarder implements ProcessHost.Elsewhere {
     return new WriteRequest(base.revision(), entry, versions, number);
   }
 
-  /** A request that asks for nothing, and is therefore refused by whoever leads. */
-  static WriteRequest nothing(View base, Instant now) {
-    return write(base, new StoreTransaction(base, now, Integer.MAX_VALUE), List.of(), "", 0);
-  }
-
   /** An object as it is stored, with the version that the leader gave it. */
   @SuppressWarnings("unchecked") // the same id leads to an object of the same type
   private <T> T asStored(T value) {

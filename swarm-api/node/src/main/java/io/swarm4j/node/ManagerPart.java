@@ -179,22 +179,6 @@ final class ManagerPart implements AutoCloseable {
     manager.loop().execute(this::learnPeers);
   }
 
-  /** Does something that nobody waits for; it is interrupted when this part ends. */
-  void inBackground(Runnable task) {
-    try {
-      work.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (RuntimeException failed) {
-              LOG.debug("nobody waits for it", failed);
-            }
-          });
-    } catch (RejectedExecutionException ended) {
-      LOG.debug("this part has ended", ended);
-    }
-  }
-
   /** Where other nodes call; after {@link #listen}. */
   HostPort address() {
     return address;

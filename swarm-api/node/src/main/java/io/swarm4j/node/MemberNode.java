@@ -11,7 +11,6 @@ import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.LeaderWarmUp;
 import io.swarm4j.internal.ManagerNetwork;
 import io.swarm4j.internal.OwnPlane;
 import io.swarm4j.internal.ProcessHost;
@@ -30,7 +29,6 @@ import io.swarm4j.node.NodeProtocol.Group;
 import io.swarm4j.node.NodeProtocol.LeaveRequest;
 import io.swarm4j.node.NodeProtocol.Question;
 import io.swarm4j.node.NodeProtocol.RenewRequest;
-import io.swarm4j.raft.RaftLog;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
@@ -75,9 +73,6 @@ final class MemberNode implements AutoCloseable {
 
   /** How long the only manager may take to lead before it looks for others. */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
-
-  /** When a start is over, so that the warm-up delays nobody. */
-  private static final Duration SETTLED = Duration.ofSeconds(3);
 
   private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
   private final NodeSettings settings;
@@ -251,7 +246,6 @@ final class MemberNode implements AutoCloseable {
             forwarder,
             part.network());
     followOnceCaughtUp(part, forwarder);
-    agentLoop.schedule(SETTLED, () -> warmUp(part));
     return part;
   }
 
@@ -275,24 +269,6 @@ final class MemberNode implements AutoCloseable {
   private synchronized void follow(ManagerPart part) {
     if (manager == part) {
       following = state.follow(part.manager().store(), watchLoop);
-    }
-  }
-
-  /** Loads what a manager that follows needs once it has to lead. */
-  private void warmUp(ManagerPart part) {
-    if (manager == part && !part.manager().isLeading()) {
-      EngineOptions options = engineOptions();
-      part.inBackground(
-          () -> {
-            LeaderWarmUp.run(options);
-            RaftLog.loadToLead(settings.time());
-            var unused = // what serves other managers is loaded by the first call
-                client.call(
-                    part.address(),
-                    NodeProtocol.WRITE,
-                    Forwarder.nothing(part.view(), settings.time().now()),
-                    SILENCE_LIMIT);
-          });
     }
   }
 

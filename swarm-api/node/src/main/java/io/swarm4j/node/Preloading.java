@@ -7,9 +7,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Initializes libraries on another processor, while a start is busy with what comes before them.
- * Nothing depends on its success: what fails here fails again, and is reported, where it is needed.
+ * Runs steps in the background, and ignores their failure.
+ *
+ * @deprecated a node preloads nothing; use a class archive of the JDK for a faster start
  */
+@Deprecated(since = "0.3.0")
 @Internal
 public final class Preloading implements AutoCloseable {
   private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
@@ -34,7 +36,6 @@ public final class Preloading implements AutoCloseable {
         step.run();
       }
     } catch (Exception | LinkageError unfit) {
-      // No constant: this class is used before the log is set up.
       LoggerFactory.getLogger(Preloading.class).debug("a library was not preloaded", unfit);
     } finally {
       done.complete(null);

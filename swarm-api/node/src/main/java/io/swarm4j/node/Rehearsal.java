@@ -1,7 +1,6 @@
 package io.swarm4j.node;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.raft.RaftLog;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;
@@ -36,14 +35,6 @@ final class Rehearsal {
   /** A swarm is entered: what has not been loaded by now is loaded by that. */
   static void end() {
     OVER.countDown();
-  }
-
-  /** Ends it for a start in this role, and loads beside that start what it will need last. */
-  static Preloading alongside(NodeRole role, Time time) {
-    end();
-    return role == NodeRole.MANAGER
-        ? Preloading.begin(time, RaftLog::loadLibraries)
-        : Preloading.begin(time);
   }
 
   private static void run(NodeSettings settings) {

@@ -90,12 +90,7 @@ public final class SwarmNode implements AutoCloseable {
     settings = told.with(directory.addresses(told.addresses()), told.cluster());
     DataPlanes.requireNoOther(settings, memory.address());
     OwnCredentials own = new OwnCredentials(directory, directory.credentials());
-    try (Preloading log = Rehearsal.alongside(own.credentials().identity().role(), time())) {
-      resume(own, memory);
-    }
-  }
-
-  private void resume(OwnCredentials own, Memory memory) {
+    Rehearsal.end();
     MemberNode resumed = new MemberNode(settings, directory, own, memory);
     begin(
         resumed,
@@ -161,12 +156,7 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     NodeSettings chosen = told.with(told.addresses().with(options), cluster);
     DataPlanes.requireAddress(chosen);
-    try (Preloading log = Rehearsal.alongside(NodeRole.MANAGER, time())) {
-      return found(chosen, options);
-    }
-  }
-
-  private NodeIdentity found(NodeSettings chosen, EntryOptions options) {
+    Rehearsal.end();
     Bootstrap bootstrap = Bootstrap.prepare(chosen);
     OwnCredentials own = new OwnCredentials(directory, bootstrap.credentials());
     Memory nobody = new Memory(chosen.hostname(), "", List.of());

@@ -27,9 +27,6 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
-    if (args.length > 0 && (args[0].equals("node") || args[0].equals("up"))) {
-      Libraries.preload();
-    }
     System.exit(run(args));
   }
 

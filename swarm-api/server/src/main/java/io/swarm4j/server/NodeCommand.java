@@ -4,14 +4,11 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
-import io.swarm4j.engine.http.HttpClasses;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.node.Preloading;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.store.seal.LockedException;
-import io.swarm4j.time.RealTime;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -194,7 +191,6 @@ public class NodeCommand implements Callable<Integer> {
     if (engine != null) {
       EngineApi.check(engine);
     }
-    Preloading http = Preloading.begin(new RealTime(), HttpClasses::load);
     SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(data, images);
     SwarmNode started = recovery.start(builder(forTasks), out);
     if (started == null) {
@@ -205,7 +201,6 @@ public class NodeCommand implements Callable<Integer> {
       signal.interruptBy(node::close);
       enter(node);
       signal.interruptBy(() -> {}); // from now on it ends in good order
-      http.await();
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);

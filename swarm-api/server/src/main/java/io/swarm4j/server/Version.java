@@ -3,7 +3,7 @@ package io.swarm4j.server;
 import io.swarm4j.internal.ArtifactVersions;
 import picocli.CommandLine.IVersionProvider;
 
-/** What {@code --version} prints: the program's own classes are packed without their version. */
+/** What {@code --version} prints. */
 final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() {
