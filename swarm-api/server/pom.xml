@@ -41,25 +41,19 @@
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-
-    <dependency>
-      <groupId>org.ow2.asm</groupId>
-      <artifactId>asm-commons</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
-        <!-- The log of the archive, not of other users of this module. It starts faster than all others. -->
+        <!-- The log of the archive, not of other users of this module. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
             <id>log</id>
             <phase>prepare-package</phase>
             <goals>
-              <goal>unpack</goal>
+              <goal>copy</goal>
             </goals>
             <configuration>
               <artifactItems>
@@ -68,7 +62,6 @@
                   <artifactId>slf4j-simple</artifactId>
                 </artifactItem>
               </artifactItems>
-              <excludes>META-INF/MANIFEST.MF,META-INF/maven/**,META-INF/versions/**</excludes>
               <outputDirectory>${project.build.directory}/log</outputDirectory>
             </configuration>
           </execution>
@@ -78,19 +71,24 @@
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
-            <id>program</id>
+            <id>launcher</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>single</goal>
             </goals>
             <configuration>
               <descriptors>
-                <descriptor>src/main/assembly/program.xml</descriptor>
+                <descriptor>src/main/assembly/launcher.xml</descriptor>
               </descriptors>
               <attach>false</attach>
               <archive>
+                <manifest>
+                  <mainClass>io.swarm4j.server.Main</mainClass>
+                  <addClasspath>true</addClasspath>
+                  <useUniqueVersions>false</useUniqueVersions>
+                </manifest>
                 <manifestEntries>
-                  <Multi-Release>true</Multi-Release>
+                  <Class-Path>${project.build.finalName}.jar slf4j-simple-${slf4j.version}.jar</Class-Path>
                 </manifestEntries>
               </archive>
             </configuration>
@@ -107,27 +105,6 @@
               </descriptors>
               <appendAssemblyId>false</appendAssemblyId>
               <tarLongFileMode>posix</tarLongFileMode>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>program</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>java</goal>
-            </goals>
-            <configuration>
-              <mainClass>io.swarm4j.server.ProgramJar</mainClass>
-              <classpathScope>test</classpathScope>
-              <arguments>
-                <argument>${project.build.directory}/${project.build.finalName}-program.jar</argument>
-                <argument>${project.build.directory}/swarm4j.jar</argument>
-              </arguments>
             </configuration>
           </execution>
         </executions>

@@ -35,9 +35,23 @@
   </fileSets>
   <files>
     <file>
-      <source>${project.build.directory}/swarm4j.jar</source>
+      <source>${project.build.directory}/${project.build.finalName}-launcher.jar</source>
+      <outputDirectory>lib</outputDirectory>
+      <destName>swarm4j.jar</destName>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>${project.build.directory}/log/slf4j-simple-${slf4j.version}.jar</source>
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
   </files>
+  <dependencySets>
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <outputFileNameMapping>${artifact.artifactId}-${artifact.baseVersion}${dashClassifier?}.jar</outputFileNameMapping>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </dependencySet>
+  </dependencySets>
 </assembly>

@@ -12,12 +12,13 @@ import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes.Name;
+import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
@@ -90,15 +91,59 @@ class InstalledNodeTest {
   }
 
   @Test
-  void theProgramAsTheBuildRewritesItKnowsItsVersionAndRunsANode() throws Exception {
-    Path classes = Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path program = classes.resolveSibling("swarm4j.jar");
-    Surroundings.require(Files.exists(program), "the packed program: run `./mvnw verify`");
-    Files.copy(program, home.resolve("lib/swarm4j.jar"), StandardCopyOption.REPLACE_EXISTING);
+  void theArchiveHasTheJarsOfTheBuildAndUsesNoOthers() throws Exception {
+    Path built = Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path archive = Path.of(built.toString().replaceFirst("\\.jar$", "") + ".tar.gz");
+    Surroundings.require(Files.exists(archive), "the archive: run `./mvnw verify`");
+    Path lib = home.resolve("lib");
+    Files.writeString(lib.resolve("swarm-core-0.0.1.jar"), "left over, and not to be opened");
 
+    List<String> unpack =
+        List.of("tar", "-xzf", archive.toString(), "-C", home.toString(), "--strip-components=1");
+    assertThat(start(unpack).waitFor()).isZero();
+
+    try (JarFile launcher = new JarFile(lib.resolve("swarm4j.jar").toFile())) {
+      String named = launcher.getManifest().getMainAttributes().getValue(Name.CLASS_PATH);
+      assertThat(lib.toFile().list())
+          .containsExactlyInAnyOrder((named + " swarm4j.jar swarm-core-0.0.1.jar").split(" "));
+    }
+    assertThat(lib.resolve(built.getFileName())).hasSameBinaryContentAs(built);
     assertThat(start("--version").inputReader(UTF_8).readLine())
         .matches("swarm4j \\d+\\.\\d+\\.\\S+");
     aNodeRunsAsItsFileSaysUntilItIsToldToEnd();
+  }
+
+  @Test
+  void aClassArchiveIsUsedOnlyWithTheJarsThatItWasMadeFor() throws Exception {
+    Path java = Files.createDirectories(home.resolve("jdk/bin")).resolve("java");
+    Files.writeString(
+        java,
+        """
+        #!/bin/sh
+        for flag; do case $flag in -XX:ArchiveClassesAtExit=*) : > "${flag#*=}";; esac; done
+        echo "$@"
+        """);
+    assertThat(java.toFile().setExecutable(true)).isTrue();
+    Path library = Files.writeString(home.resolve("lib/library.jar"), "old");
+    FileTime packed = Files.getLastModifiedTime(library);
+    withFakeJava("prepare");
+    assertThat(withFakeJava("node")).contains("-XX:SharedArchiveFile=");
+
+    Files.setLastModifiedTime(Files.writeString(library, "new"), packed);
+
+    assertThat(withFakeJava("node")).doesNotContain("-XX:SharedArchiveFile=");
+    withFakeJava("prepare");
+    assertThat(home.resolve("lib").toFile().list((folder, name) -> name.startsWith("classes-")))
+        .singleElement()
+        .satisfies(archive -> assertThat(withFakeJava("node")).contains(archive));
+  }
+
+  private String withFakeJava(String command) throws Exception {
+    String script = "JAVA_HOME=\"$0/jdk\" exec \"$0/bin/swarm4j\" " + command;
+    Process process = start(List.of("sh", "-c", script, home.toString()));
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(said).isZero();
+    return said;
   }
 
   @Test
