@@ -182,6 +182,8 @@
                 <accessModifier>protected</accessModifier>
                 <excludes>
                   <exclude>io.swarm4j.internal</exclude>
+                  <exclude>io.swarm4j.node.internal</exclude>
+                  <exclude>io.swarm4j.engine.internal</exclude>
                   <exclude>io.swarm4j.network.internal</exclude>
                   <exclude>io.swarm4j.network.shaded</exclude>
                   <!-- Only records of this project implement these, with a method for each of their components. -->

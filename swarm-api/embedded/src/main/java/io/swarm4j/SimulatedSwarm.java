@@ -1,7 +1,7 @@
 package io.swarm4j;
 
 import io.swarm4j.internal.SimulatedEngine;
-import io.swarm4j.internal.SimulatedHost;
+import io.swarm4j.internal.assembly.SimulatedHost;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;

@@ -5,10 +5,10 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
-import io.swarm4j.internal.Engine;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.EngineOptionsBuilder;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
@@ -538,7 +538,7 @@ public final class Swarm implements AutoCloseable {
       if (block != null) {
         options.block(block);
       }
-      return new Swarm(Engine.start(options.build()));
+      return new Swarm(EmbeddedCluster.start(options.build()));
     }
   }
 }

@@ -38,7 +38,8 @@ class StoredTypesTest {
     roots.put("snapshot", StoreObject.class);
     try {
       roots.put("history", Class.forName("io.swarm4j.store.history.Steps"));
-      for (Field method : Class.forName("io.swarm4j.node.NodeProtocol").getDeclaredFields()) {
+      for (Field method :
+          Class.forName("io.swarm4j.node.internal.rpc.NodeProtocol").getDeclaredFields()) {
         if (method.getType() == MethodDescriptor.class) {
           Type[] messages = ((ParameterizedType) method.getGenericType()).getActualTypeArguments();
           roots.put("node." + method.getName() + ".request", (Class<?>) messages[0]);

@@ -12,6 +12,8 @@ import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.ApiVersion;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.RealTime;

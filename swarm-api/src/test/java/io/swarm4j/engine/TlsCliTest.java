@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.HistoryEntry;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.model.Node;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.testing.DockerCli;

@@ -21,6 +21,9 @@ import io.swarm4j.model.Payload;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.node.internal.rpc.ManagerRpcService;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
@@ -141,7 +144,7 @@ class ManagersTest {
           }
         };
     log.start();
-    Logger logger = (Logger) LoggerFactory.getLogger(ManagerDesk.class);
+    Logger logger = (Logger) LoggerFactory.getLogger(ManagerRpcService.class);
     logger.addAppender(log);
 
     copy(root.resolve("x2"), root.resolve("copy"));

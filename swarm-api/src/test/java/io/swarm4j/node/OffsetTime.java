@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
 /** The time of a machine whose clock is wrong. */
-record OffsetTime(Duration offset, RealTime real) implements Time {
+public record OffsetTime(Duration offset, RealTime real) implements Time {
 
   @Override
   public Instant now() {

@@ -25,6 +25,8 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.stream.LogQuery;

@@ -7,16 +7,17 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.node.internal.Closeables;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Nodes of this JVM that talk over real TLS connections on loopback; closed together. */
-final class TestNodes implements AutoCloseable {
-  static final Duration LIMIT = Duration.ofSeconds(60);
+public final class TestNodes implements AutoCloseable {
+  public static final Duration LIMIT = Duration.ofSeconds(60);
   static final ClusterSpec FAST = ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500));
-  static final JvmImages IMAGES =
+  public static final JvmImages IMAGES =
       JvmImages.builder()
           .image(
               "idle",
@@ -30,12 +31,12 @@ final class TestNodes implements AutoCloseable {
   private final ArrayDeque<AutoCloseable> open = new ArrayDeque<>();
   private final AtomicInteger count = new AtomicInteger();
 
-  TestNodes(Path root) {
+  public TestNodes(Path root) {
     this.root = root;
   }
 
   /** The builder of a node with a directory of its own. */
-  SwarmNodeBuilder builder(String name) {
+  public SwarmNodeBuilder builder(String name) {
     return builder(root.resolve(name), name);
   }
 
@@ -49,17 +50,17 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** A node that is in no swarm yet, unless its directory says otherwise. */
-  SwarmNode start(String name) {
+  public SwarmNode start(String name) {
     return own(builder(name).start());
   }
 
-  <T extends AutoCloseable> T own(T resource) {
+  public <T extends AutoCloseable> T own(T resource) {
     open.push(resource);
     return resource;
   }
 
   /** A first manager. */
-  SwarmNode manager() {
+  public SwarmNode manager() {
     SwarmNode node = start("m" + count.incrementAndGet());
     node.init();
     return node;
@@ -74,14 +75,14 @@ final class TestNodes implements AutoCloseable {
   }
 
   /** A worker that has joined by way of {@code manager}, and is ready. */
-  SwarmNode worker(SwarmNode manager, String name) {
+  public SwarmNode worker(SwarmNode manager, String name) {
     SwarmNode node = start(name);
     node.join(manager.joinToken(NodeRole.WORKER), manager.address());
     awaitState(manager, node.id(), NodeState.READY);
     return node;
   }
 
-  static void awaitState(SwarmNode manager, NodeId id, NodeState state) {
+  public static void awaitState(SwarmNode manager, NodeId id, NodeState state) {
     boolean there =
         manager
             .swarm()
@@ -92,11 +93,11 @@ final class TestNodes implements AutoCloseable {
     }
   }
 
-  static ServiceSpec idle(String name, int replicas) {
+  public static ServiceSpec idle(String name, int replicas) {
     return ServiceSpec.of(name, "idle").withReplicas(replicas);
   }
 
-  static long running(SwarmNode manager, String service) {
+  public static long running(SwarmNode manager, String service) {
     return manager.swarm().services().tasks(service).stream()
         .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
         .count();

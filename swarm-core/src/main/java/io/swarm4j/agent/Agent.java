@@ -74,7 +74,7 @@ public final class Agent implements AutoCloseable {
   private long expectedSequence;
   private long reportSequence;
   private int unansweredBeats;
-  private final Isolation isolation;
+  private final SelfFencing isolation;
   private Instant asked;
   private ToManager.@Nullable Report unheard;
   private boolean unheardForABeat;
@@ -107,7 +107,7 @@ public final class Agent implements AutoCloseable {
     this.address = address;
     this.runtime = runtime;
     this.loop = loop;
-    this.isolation = new Isolation(loop);
+    this.isolation = new SelfFencing(loop);
     this.asked = loop.now();
     this.chance = chance;
     this.managers = managers;

@@ -91,15 +91,15 @@ final class ClusterModel {
     List<Task> bound = new ArrayList<>();
     List<Task> failed = new ArrayList<>();
     for (Task task : state.tasks()) {
-      switch (Standing.of(task)) {
-        case Standing.WAITING -> {
+      switch (SchedulingState.of(task)) {
+        case SchedulingState.WAITING -> {
           TaskGroup group = groupOf(task, state);
           if (group != null) {
             waiting.computeIfAbsent(group, any -> new ArrayList<>()).add(task);
           }
         }
-        case Standing.BOUND -> bound.add(task);
-        case Standing.NONE -> {
+        case SchedulingState.BOUND -> bound.add(task);
+        case SchedulingState.NONE -> {
           if (isFailure(task)) {
             failed.add(task);
           }
@@ -156,8 +156,8 @@ final class ClusterModel {
   }
 
   private void taskChanged(@Nullable Task before, @Nullable Task after, State state) {
-    int now = after == null ? Standing.NONE : Standing.of(after);
-    if (before != null && Standing.of(before) == now) {
+    int now = after == null ? SchedulingState.NONE : SchedulingState.of(after);
+    if (before != null && SchedulingState.of(before) == now) {
       return; // most changes: a task that runs, or comes closer to it
     }
     Task task = after != null ? after : before;
@@ -165,36 +165,36 @@ final class ClusterModel {
       return;
     }
     int code = index.get(task.id());
-    int had = Standing.kind(code);
-    if (now == had || (now != Standing.NONE && now < had)) {
+    int had = SchedulingState.kind(code);
+    if (now == had || (now != SchedulingState.NONE && now < had)) {
       return; // seen before
     }
     TaskGroup group = groupOf(task, state);
     if (group == null) {
       return; // its service is gone already, and so it will be
     }
-    int slot = Standing.slot(code);
-    if (had == Standing.NONE) {
+    int slot = SchedulingState.slot(code);
+    if (had == SchedulingState.NONE) {
       group.users++;
-    } else if (had == Standing.WAITING) {
+    } else if (had == SchedulingState.WAITING) {
       listener.left(group);
     }
-    if (now >= Standing.ACTIVE && had < Standing.ACTIVE) {
+    if (now >= SchedulingState.ACTIVE && had < SchedulingState.ACTIVE) {
       slot = nodes.claimSlot(nodeOf(task));
       nodes.hold(slot, group, task.assigned());
     }
-    if (now == Standing.ACTIVE) {
+    if (now == SchedulingState.ACTIVE) {
       countUp(group, slot);
-    } else if (had == Standing.ACTIVE) {
+    } else if (had == SchedulingState.ACTIVE) {
       countDown(group, slot);
     }
-    index.set(task.id(), now == Standing.NONE ? 0 : Standing.code(now, slot));
-    if (had >= Standing.ACTIVE) {
+    index.set(task.id(), now == SchedulingState.NONE ? 0 : SchedulingState.code(now, slot));
+    if (had >= SchedulingState.ACTIVE) {
       listener.eased(slot);
     }
-    if (now == Standing.NONE) {
+    if (now == SchedulingState.NONE) {
       group.users--;
-      if (had >= Standing.ACTIVE) {
+      if (had >= SchedulingState.ACTIVE) {
         nodes.release(slot, group, task.assigned());
         if (after != null && isFailure(after)) {
           noteFailure(group, slot, after);
@@ -202,9 +202,9 @@ final class ClusterModel {
         freeIfUnused(slot);
       }
       dropIfUnused(group);
-    } else if (now == Standing.WAITING) {
+    } else if (now == SchedulingState.WAITING) {
       listener.waits(group, task.id());
-    } else if (now == Standing.BOUND) {
+    } else if (now == SchedulingState.BOUND) {
       listener.bound(task);
     }
   }
@@ -224,7 +224,7 @@ final class ClusterModel {
   /**
    * Nodes for further tasks of a group, best first; use one fill to its end before the next begins.
    */
-  Fill fill(TaskGroup group, Instant now) {
+  NodeSelector fill(TaskGroup group, Instant now) {
     expireFailures(group, now);
     Rules ofGroup = rulesFor(group);
     if (ofGroup != null) {
@@ -236,7 +236,7 @@ final class ClusterModel {
   }
 
   /** The same where only the first {@code count} of {@code slots} can take any. */
-  Fill fill(TaskGroup group, int[] slots, int count, Instant now) {
+  NodeSelector fill(TaskGroup group, int[] slots, int count, Instant now) {
     expireFailures(group, now);
     return inLevels && group.preferences.isEmpty()
         ? levelFill.begin(group, slots, count)
@@ -301,10 +301,10 @@ final class ClusterModel {
    * @return the generic resources that it gets
    */
   List<GenericResource> settle(TaskGroup group, int slot, TaskId task) {
-    if (Standing.kind(index.get(task)) == Standing.NONE) {
+    if (SchedulingState.kind(index.get(task)) == SchedulingState.NONE) {
       group.users++;
     }
-    index.set(task, Standing.code(Standing.ACTIVE, slot));
+    index.set(task, SchedulingState.code(SchedulingState.ACTIVE, slot));
     return chosen;
   }
 
@@ -333,12 +333,12 @@ final class ClusterModel {
   /** The slot of the node on which a task is that is wanted; -1 if there is none. */
   int activeOn(TaskId task) {
     int code = index.get(task);
-    return Standing.kind(code) == Standing.ACTIVE ? Standing.slot(code) : -1;
+    return SchedulingState.kind(code) == SchedulingState.ACTIVE ? SchedulingState.slot(code) : -1;
   }
 
   /** Whether a task still waits for a node, as far as is known. */
   boolean isWaiting(TaskId task) {
-    return Standing.kind(index.get(task)) == Standing.WAITING;
+    return SchedulingState.kind(index.get(task)) == SchedulingState.WAITING;
   }
 
   /** Wanted tasks of a service on a node. */

@@ -30,7 +30,7 @@ final class Explainer {
   static Explanation explain(ClusterModel model, Task task, TaskGroup group, Instant now) {
     model.expireFailures(group, now);
     model.rulesFor(group);
-    NodeId bound = Standing.boundTo(task);
+    NodeId bound = SchedulingState.boundTo(task);
     Explainer explainer = new Explainer(model, group);
     for (int slot : model.nodes.slotsById()) {
       if (bound == null || bound.equals(model.nodes.idIn(slot))) {

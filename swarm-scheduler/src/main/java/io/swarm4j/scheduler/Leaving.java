@@ -48,7 +48,7 @@ final class Leaving {
 
   private static List<Task> before(State state, @Nullable TaskId id) {
     Task task = id == null ? null : state.task(id);
-    return task == null || Standing.of(task) != Standing.WAITING
+    return task == null || SchedulingState.of(task) != SchedulingState.WAITING
         ? List.of()
         : Takeovers.predecessors(state, task);
   }

@@ -7,7 +7,7 @@ package io.swarm4j.scheduler;
  * <p>Nodes without a task of the service come first, from the levels or, where few are left that
  * may take one, from a heap; then those with tasks of the service, from a heap.
  */
-final class LevelFill implements Fill {
+final class LevelFill implements NodeSelector {
   /** Nodes without room that are met before the nodes with room are asked for as a set. */
   private static final int MOST_MISSES = 32;
 

@@ -126,7 +126,7 @@ public final class PlacementEngine {
 
   private void placeGroup(
       List<Task> tasks, Decision[] decisions, TaskGroup group, List<Integer> members, Instant now) {
-    Fill fill = model.fill(group, now);
+    NodeSelector fill = model.fill(group, now);
     int slot = 0;
     Reason.@Nullable NoSuitableNode reason = null;
     for (int member : members) {

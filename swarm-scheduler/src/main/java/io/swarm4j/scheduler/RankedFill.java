@@ -14,7 +14,7 @@ import java.util.PriorityQueue;
  * branch without any is out. Only the branches and the node that took the last task are weighed
  * again.
  */
-final class RankedFill implements Fill {
+final class RankedFill implements NodeSelector {
   private final ClusterModel model;
   private final NodeTable nodes;
   private final TaskGroup group;

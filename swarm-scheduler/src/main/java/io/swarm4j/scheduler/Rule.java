@@ -56,13 +56,14 @@ abstract class Rule {
     private final String service;
     private final Presence there;
     private final boolean isOwn;
-    private final @Nullable Circle circle;
+    private final @Nullable AffinityGroup circle;
 
     /**
      * @param circle services that have to be near each other, if the group and the service are;
      *     null if the group waits for the service
      */
-    Near(int weight, String service, Presence there, boolean isOwn, @Nullable Circle circle) {
+    Near(
+        int weight, String service, Presence there, boolean isOwn, @Nullable AffinityGroup circle) {
       super(Checks.NEAR, weight);
       this.service = service;
       this.there = there;

@@ -137,7 +137,7 @@ final class RuleBook {
     }
     ServiceUsage target =
         other == null ? new ServiceUsage(group.service.id, nodes) : other; // no task of it yet
-    Circle circle =
+    AffinityGroup circle =
         affinity.isRequired() && other != null && nearBy(other).contains(group.service)
             ? circle(group, affinity.attribute())
             : null;
@@ -149,8 +149,8 @@ final class RuleBook {
         circle);
   }
 
-  private Circle circle(TaskGroup group, String attribute) {
-    Circle circle = new Circle(model, group, presence(group.service, attribute));
+  private AffinityGroup circle(TaskGroup group, String attribute) {
+    AffinityGroup circle = new AffinityGroup(model, group, presence(group.service, attribute));
     for (ServiceUsage member : nearBy(group.service)) {
       if (member != group.service && nearBy(member).contains(group.service)) {
         circle.add(presence(member, attribute), member.groups.get(member.groups.size() - 1));

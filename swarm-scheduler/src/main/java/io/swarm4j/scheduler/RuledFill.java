@@ -13,7 +13,7 @@ import java.util.Map;
  * up a cell: what the placed tasks change beyond their own node, they change for whole cells. Hence
  * a task costs one look at each cell and one at the node that took the last one.
  */
-final class RuledFill implements Fill {
+final class RuledFill implements NodeSelector {
   private final ClusterModel model;
   private final TaskGroup group;
   private final Rules rules;

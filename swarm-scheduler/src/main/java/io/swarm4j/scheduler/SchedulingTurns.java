@@ -35,13 +35,13 @@ final class SchedulingTurns {
 
   private final Control control;
   private final Backlog backlog = new Backlog();
-  private final RoomInTheMaking rooms;
+  private final PreemptionReservation rooms;
   private final ClusterModel model;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
-    this.rooms = new RoomInTheMaking(model);
+    this.rooms = new PreemptionReservation(model);
     backlog.attach(model);
     model.load(state);
   }
@@ -79,7 +79,7 @@ final class SchedulingTurns {
 
   private void confirm(TaskId id, Transaction tx) {
     Task task = tx.task(id);
-    if (task == null || Standing.of(task) != Standing.BOUND) {
+    if (task == null || SchedulingState.of(task) != SchedulingState.BOUND) {
       return;
     }
     TaskGroup group = model.groupOf(task, tx);
@@ -132,7 +132,7 @@ final class SchedulingTurns {
 
   private void placeAll(WaitingTasks waiting, Transaction tx) {
     TaskGroup group = waiting.group;
-    Fill fill = null;
+    NodeSelector fill = null;
     @Nullable Task[] tasks = new Task[READ_AHEAD];
     int at = tasks.length;
     while (!waiting.isEmpty()) {
@@ -180,7 +180,7 @@ final class SchedulingTurns {
     return slot;
   }
 
-  private Fill fill(WaitingTasks waiting, Instant now) {
+  private NodeSelector fill(WaitingTasks waiting, Instant now) {
     return waiting.isAssessed() && model.rulesFor(waiting.group) == null
         ? model.fill(waiting.group, waiting.open(), waiting.openCount(), now)
         : model.fill(waiting.group, now);
@@ -189,7 +189,7 @@ final class SchedulingTurns {
   private void tell(WaitingTasks waiting, Transaction tx) {
     while (waiting.hasUntold() && !tx.isFull()) {
       Task task = tx.task(waiting.nextUntold());
-      if (task != null && Standing.of(task) == Standing.WAITING) {
+      if (task != null && SchedulingState.of(task) == SchedulingState.WAITING) {
         explain(task, waiting.text(), waiting.reason(), tx);
       }
     }

@@ -30,7 +30,7 @@ final class Victims {
 
   /** The fewest that suffice on one node, of these the least important; empty if none do. */
   List<Task> forTask(Task task, TaskGroup group) {
-    NodeId bound = Standing.boundTo(task);
+    NodeId bound = SchedulingState.boundTo(task);
     model.rulesFor(group);
     List<Task> best = List.of();
     for (int slot = 0; slot < model.nodes.slotCount(); slot++) {

@@ -100,7 +100,7 @@ final class WaitingTasks {
   void read(State state, @Nullable Task[] into) {
     for (int i = 0; i < into.length; i++) {
       Task task = head + i < tail ? state.task(ids[head + i]) : null;
-      into[i] = task != null && Standing.of(task) == Standing.WAITING ? task : null;
+      into[i] = task != null && SchedulingState.of(task) == SchedulingState.WAITING ? task : null;
     }
   }
 

@@ -179,7 +179,7 @@ public final class PlacementBench {
         model -> {
           int done = 0;
           for (Service service : view.services()) {
-            Fill fill = model.fill(model.groupOf(task(service, 1), view), NOW);
+            NodeSelector fill = model.fill(model.groupOf(task(service, 1), view), NOW);
             for (int i = tasks / services; i > 0; i--) {
               decided[done++] = fill.next();
             }
@@ -245,7 +245,7 @@ public final class PlacementBench {
         model -> {
           int done = 0;
           for (Service service : view.services()) {
-            Fill fill = model.fill(model.groupOf(task(service, 1), view), NOW);
+            NodeSelector fill = model.fill(model.groupOf(task(service, 1), view), NOW);
             for (int i = 0; i < 1_000; i++) {
               decided[done++] = fill.next();
             }
@@ -278,7 +278,7 @@ public final class PlacementBench {
         model -> {
           int done = 0;
           for (Service service : services) {
-            Fill fill = model.fill(model.groupOf(task(service, 1), view), NOW);
+            NodeSelector fill = model.fill(model.groupOf(task(service, 1), view), NOW);
             for (int i = 0; i < 1_000; i++) {
               decided[done++] = fill.next();
             }

@@ -67,10 +67,10 @@ public final class DockerRuntime implements Runtime {
   private final Loop loop;
   private final BlockingWork work;
   private final EngineWatch watch;
-  private final PatientCalls patience;
-  private final InsistentCalls signals;
-  private final InsistentCalls looks;
-  private final InsistentCalls removalCalls;
+  private final RetryingCalls patience;
+  private final BackoffRetryQueue signals;
+  private final BackoffRetryQueue looks;
+  private final BackoffRetryQueue removalCalls;
   private final ContainerRemovals removals;
   private final Map<String, DockerContainer> byId = new ConcurrentHashMap<>();
   private final Map<TaskId, GuestContainer> guests = new ConcurrentHashMap<>();
@@ -97,7 +97,7 @@ public final class DockerRuntime implements Runtime {
     // Containers that were connected to networks later have no labels of ours.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
-    this.patience = new PatientCalls(watch, builder.time.newChance());
+    this.patience = new RetryingCalls(watch, builder.time.newChance());
     this.signals = insistent(builder);
     this.looks = insistent(builder);
     this.removalCalls = insistent(builder);
@@ -105,8 +105,8 @@ public final class DockerRuntime implements Runtime {
     watch.start();
   }
 
-  private InsistentCalls insistent(Builder builder) {
-    return new InsistentCalls(
+  private BackoffRetryQueue insistent(Builder builder) {
+    return new BackoffRetryQueue(
         MOST_CALLS,
         builder.signsOfLife.multipliedBy(2),
         work,
@@ -130,7 +130,7 @@ public final class DockerRuntime implements Runtime {
   public NodeDescription describe() {
     String trouble =
         Stream.of(signals, looks, removalCalls)
-            .map(InsistentCalls::trouble)
+            .map(BackoffRetryQueue::trouble)
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     return description.latest().withStuckRemovals(removals.stuck()).withTrouble(trouble);
@@ -228,7 +228,7 @@ public final class DockerRuntime implements Runtime {
     @Override
     public void cameIntoReach() {
       description.refresh();
-      Stream.of(signals, looks, removalCalls).forEach(InsistentCalls::tryNow);
+      Stream.of(signals, looks, removalCalls).forEach(BackoffRetryQueue::tryNow);
       removals.tryNow();
       byId.values().forEach(DockerContainer::look);
       guests.values().forEach(GuestContainer::look);
@@ -245,7 +245,7 @@ public final class DockerRuntime implements Runtime {
     return work;
   }
 
-  PatientCalls patience() {
+  RetryingCalls patience() {
     return patience;
   }
 
@@ -253,11 +253,11 @@ public final class DockerRuntime implements Runtime {
     return removals;
   }
 
-  InsistentCalls signals() {
+  BackoffRetryQueue signals() {
     return signals;
   }
 
-  InsistentCalls looks() {
+  BackoffRetryQueue looks() {
     return looks;
   }
 

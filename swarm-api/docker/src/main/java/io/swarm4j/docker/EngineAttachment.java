@@ -43,8 +43,8 @@ final class EngineAttachment implements Interaction {
     this.output =
         work.callUntilDone(
             () -> {
-              try (Conversation conversation =
-                  Conversation.open(engine.address(), path(input), "")) {
+              try (HijackedStream conversation =
+                  HijackedStream.open(engine.address(), path(input), "")) {
                 if (input) {
                   // the engine would take the end of the input for that of the whole connection
                   work.execute(() -> conversation.sendOpenEnded(streams.stdin()));

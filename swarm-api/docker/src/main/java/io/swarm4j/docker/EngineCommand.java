@@ -93,8 +93,8 @@ final class EngineCommand implements Interaction {
     String created = create();
     id = created;
     StartErrors out = new StartErrors(streams.stdout(), streams.stderr());
-    try (Conversation conversation =
-        Conversation.open(
+    try (HijackedStream conversation =
+        HijackedStream.open(
             engine.address(),
             "/" + engine.version() + "/exec/" + created + "/start",
             "{\"Detach\":false,\"Tty\":" + spec.tty() + "}")) {

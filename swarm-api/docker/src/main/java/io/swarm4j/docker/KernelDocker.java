@@ -46,7 +46,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final NetworkNamespace namespace;
   private final Runnable enter;
   private volatile @Nullable SwarmSocket socket;
-  private volatile @Nullable KernelLife life;
+  private volatile @Nullable KernelPlaneSession life;
 
   private KernelDocker(
       EngineAddress engine, Ip address, NetworkNamespace namespace, Runnable enter) {
@@ -96,7 +96,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers =
         DockerRuntime.builder(time, options.name()).engine(engine).swarmSocket(socket);
-    KernelLife begun = new KernelLife(containers, address, namespace, enter, options, time);
+    KernelPlaneSession begun =
+        new KernelPlaneSession(containers, address, namespace, enter, options, time);
     life = begun;
     return new ClosingRuntime(begun.runtime(), begun::leave);
   }
@@ -106,7 +107,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    * and traffic goes on to whom it went. Whatever ends the node later finds nothing to end.
    */
   public void detach() {
-    KernelLife open = life;
+    KernelPlaneSession open = life;
     if (open != null) {
       open.detach();
     }
@@ -157,8 +158,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     return begun().inForce(revision);
   }
 
-  private KernelLife begun() {
-    KernelLife present = life;
+  private KernelPlaneSession begun() {
+    KernelPlaneSession present = life;
     if (present == null) {
       throw new IllegalStateException("the runtime comes first");
     }

@@ -222,7 +222,7 @@ public final class Guests {
   }
 
   /** What uses a network, for people. */
-  static String userOfNetwork(Service service) {
+  public static String userOfNetwork(Service service) {
     String container = service.spec().labels().get(GuestServices.LABEL);
     return container == null
         ? "service " + service.name()

@@ -25,6 +25,19 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.api.BatchLoop;
+import io.swarm4j.internal.api.ConfigsApi;
+import io.swarm4j.internal.api.DoctorApi;
+import io.swarm4j.internal.api.EndlessWatch;
+import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.api.NetworksApi;
+import io.swarm4j.internal.api.NodesApi;
+import io.swarm4j.internal.api.RebalanceApi;
+import io.swarm4j.internal.api.SecretsApi;
+import io.swarm4j.internal.api.ServicesApi;
+import io.swarm4j.internal.api.StacksApi;
+import io.swarm4j.internal.api.TaskAccess;
+import io.swarm4j.internal.api.TasksApi;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.model.Check;
@@ -77,7 +90,7 @@ public abstract class Host implements AutoCloseable {
   /** What a data directory holds beside the state: the tasks' own files. */
   private static final String TASKS = "runtime";
 
-  static final String CLOSED = "the swarm is closed";
+  public static final String CLOSED = "the swarm is closed";
 
   private final EngineOptions options;
   private final Waiting waiting;
@@ -87,7 +100,7 @@ public abstract class Host implements AutoCloseable {
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
   private volatile boolean closed;
 
-  Host(EngineOptions options) {
+  public Host(EngineOptions options) {
     this.options = options;
     this.waiting = new Waiting(options.time());
     this.batches = new BatchLoop(options.time(), "swarm-" + options.name() + "-batches");
@@ -108,47 +121,47 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** The ways that are open now into the tasks of all nodes. */
-  NodeStreams streams() {
+  public NodeStreams streams() {
     return leader().dispatcher().streams();
   }
 
   /** The manager that leads or, if none does, any. */
-  abstract Manager leader();
+  public abstract Manager leader();
 
   /** Reports what changes in {@link #known()}. */
-  ChangeFeed feed() {
+  public ChangeFeed feed() {
     return leader().store().feed();
   }
 
   /** Where watchers are called. */
-  abstract Loop watchLoop();
+  public abstract Loop watchLoop();
 
   /**
    * Starts a node and lets it join; a node of that name that an earlier life of the swarm had keeps
    * its identity.
    */
-  abstract CompletionStage<NodeId> startNode(NodeOptions node);
+  public abstract CompletionStage<NodeId> startNode(NodeOptions node);
 
   /** Takes a node of this JVM away, as a power cut would; returns whether there was one. */
-  abstract boolean haltNode(NodeId id);
+  public abstract boolean haltNode(NodeId id);
 
   /**
    * The volumes that a node keeps.
    *
    * @throws UnavailableException if the node runs elsewhere
    */
-  Volumes volumes(NodeId node) {
+  public Volumes volumes(NodeId node) {
     throw new UnavailableException(
         "node " + node + " does not run in this process: ask it for its volumes itself");
   }
 
   /** Hands a request to the leader. */
-  <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return forUsers(leader().control().submit(request));
   }
 
   /** A result whose users may have anything follow on it, even what blocks. */
-  final <T> CompletionStage<T> forUsers(CompletionStage<T> result) {
+  public final <T> CompletionStage<T> forUsers(CompletionStage<T> result) {
     return taskAccess.results().of(result);
   }
 
@@ -156,32 +169,32 @@ public abstract class Host implements AutoCloseable {
    * The probes of a container that no node could answer, as far as all nodes can be asked here;
    * else each task finds out for itself.
    */
-  List<Fault> unanswerable(State state, ContainerSpec spec) {
+  public List<Fault> unanswerable(State state, ContainerSpec spec) {
     return List.of();
   }
 
   /** Decides on services that are created or changed one at a time. */
-  Admission admission(State state) {
+  public Admission admission(State state) {
     return admission(state, List.of());
   }
 
   /** Decides on services that are created or changed together. */
-  Admission admission(State state, Collection<ServiceSpec> together) {
+  public Admission admission(State state, Collection<ServiceSpec> together) {
     return new Admission(state, spec -> unanswerable(state, spec), together);
   }
 
   /** What the last deployment of each stack was warned of, by stack. */
-  Map<String, List<String>> stackWarnings() {
+  public Map<String, List<String>> stackWarnings() {
     return stackWarnings;
   }
 
   /** Completes once what is committed now is in force in the data plane, too. */
-  CompletionStage<@Nullable Void> networkInForce() {
+  public CompletionStage<@Nullable Void> networkInForce() {
     return CompletableFuture.completedFuture(null);
   }
 
   /** What the data plane of this process has carried. */
-  TrafficCounts traffic() {
+  public TrafficCounts traffic() {
     return TrafficCounts.NONE;
   }
 
@@ -212,7 +225,7 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** Published ports of one service that are not open where they shall be. */
-  List<PortProblem> portProblems(Service service) {
+  public List<PortProblem> portProblems(Service service) {
     return service.spec().endpoint().ports().isEmpty()
         ? List.of()
         : portProblems().stream()
@@ -226,18 +239,18 @@ public abstract class Host implements AutoCloseable {
    * @param service null if it is gone
    * @param steady how long a task has to run before it counts
    */
-  Convergences present(View view, @Nullable Service service, Duration steady) {
+  public Convergences present(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
     return new Convergences(view, ports, options.placement(), options.time().now(), steady);
   }
 
   /** What networks have to fit into. */
-  NetworkSurroundings surroundings() {
+  public NetworkSurroundings surroundings() {
     return NetworkSurroundings.NONE;
   }
 
   /** Compares what carries the traffic with what it shall be. */
-  CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
     return CompletableFuture.completedFuture(List.of());
   }
 
@@ -258,12 +271,12 @@ public abstract class Host implements AutoCloseable {
     return options;
   }
 
-  Waiting waiting() {
+  public Waiting waiting() {
     return waiting;
   }
 
   /** The ways into the swarm's tasks; to be closed with the swarm. */
-  TaskAccess taskAccess() {
+  public TaskAccess taskAccess() {
     return taskAccess;
   }
 
@@ -292,7 +305,7 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** New ids; only inside a request, where the leader's loop is the caller. */
-  Ids ids() {
+  public Ids ids() {
     return leader().control().ids();
   }
 
@@ -338,7 +351,7 @@ public abstract class Host implements AutoCloseable {
    *
    * @throws ConflictException on an embedded swarm
    */
-  void requireChangeOfRoles() {
+  public void requireChangeOfRoles() {
     throw new ConflictException(
         "nodes of an embedded swarm keep the role that they were started with; nodes that are"
             + " processes are promoted and demoted while they run");
@@ -349,7 +362,7 @@ public abstract class Host implements AutoCloseable {
    *
    * @throws ConflictException where managers are not processes
    */
-  Cluster locked(Cluster cluster) {
+  public Cluster locked(Cluster cluster) {
     if (cluster.spec().autoLock()) {
       throw new ConflictException(
           "autoLock is for managers that are processes of their own: those of an embedded swarm"
@@ -368,7 +381,7 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** Completes once what is known here holds all that was confirmed before the call. */
-  CompletionStage<?> caughtUp() {
+  public CompletionStage<?> caughtUp() {
     return CompletableFuture.completedFuture(null);
   }
 
@@ -388,7 +401,7 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** Watches all changes for a listener that starts afresh whenever it is lost. */
-  AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
+  public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
     return feed().follow(after, executor, listener);
   }
 
@@ -409,7 +422,7 @@ public abstract class Host implements AutoCloseable {
   }
 
   /** Has {@code wait} fail if the swarm is closed before it is done. */
-  final void untilClosed(CompletableFuture<?> wait) {
+  public final void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
     wait.whenComplete((value, failure) -> waits.remove(wait));
     if (closed) {
@@ -422,14 +435,14 @@ public abstract class Host implements AutoCloseable {
    *
    * @throws UnavailableException if the swarm is closed
    */
-  final void requireOpen() {
+  public final void requireOpen() {
     if (closed) {
       throw new UnavailableException(CLOSED);
     }
   }
 
   /** Tells all who wait, and all who will, that the swarm is closed; calls no more batches. */
-  final void endWaits() {
+  public final void endWaits() {
     closed = true;
     waits.forEach(Host::giveUp);
     batches.close();
@@ -480,7 +493,7 @@ public abstract class Host implements AutoCloseable {
     result.whenComplete((done, failure) -> closeQuietly(watch));
   }
 
-  static void closeQuietly(AutoCloseable resource) {
+  public static void closeQuietly(AutoCloseable resource) {
     try {
       resource.close();
     } catch (Exception failed) {

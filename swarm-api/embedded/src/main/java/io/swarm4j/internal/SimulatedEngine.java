@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpecBuilder;

@@ -15,11 +15,11 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Waits for stages: by blocking in real time, by letting time pass in virtual time. */
-record Waiting(Time time) {
+public record Waiting(Time time) {
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
   /** The value of a stage that the engine itself completes soon. */
-  <T> T join(CompletionStage<T> stage) {
+  public <T> T join(CompletionStage<T> stage) {
     return join(stage, LONGEST);
   }
 
@@ -27,8 +27,8 @@ record Waiting(Time time) {
    * The value of a stage; fails with {@link UnavailableException} if it takes longer than {@code
    * limit}.
    */
-  <T> T join(CompletionStage<T> stage, Duration limit) {
-    CompletableFuture<T> future = Handover.origin(stage);
+  public <T> T join(CompletionStage<T> stage, Duration limit) {
+    CompletableFuture<T> future = CallbackExecutor.origin(stage);
     if (time instanceof VirtualTime virtual) {
       virtual.runUntil(future::isDone, limit);
       if (!future.isDone()) {

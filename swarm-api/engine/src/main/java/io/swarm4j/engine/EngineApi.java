@@ -10,6 +10,42 @@ import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.SocketFile;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.ApiVersion;
+import io.swarm4j.engine.internal.ContainerIndex;
+import io.swarm4j.engine.internal.Errors;
+import io.swarm4j.engine.internal.OriginGuard;
+import io.swarm4j.engine.internal.PerSwarm;
+import io.swarm4j.engine.internal.Product;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.UnfitLibrary;
+import io.swarm4j.engine.internal.attachments.ConnectRoutes;
+import io.swarm4j.engine.internal.attachments.ContainerAttachments;
+import io.swarm4j.engine.internal.attachments.GuestRoutes;
+import io.swarm4j.engine.internal.attachments.GuestSweep;
+import io.swarm4j.engine.internal.proxy.EngineOutlet;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
+import io.swarm4j.engine.internal.routes.ContainerRoutes;
+import io.swarm4j.engine.internal.routes.EngineOnly;
+import io.swarm4j.engine.internal.routes.EventHub;
+import io.swarm4j.engine.internal.routes.EventRoutes;
+import io.swarm4j.engine.internal.routes.ExecRoutes;
+import io.swarm4j.engine.internal.routes.ExecSessions;
+import io.swarm4j.engine.internal.routes.ImageRoutes;
+import io.swarm4j.engine.internal.routes.LogRoutes;
+import io.swarm4j.engine.internal.routes.MonitorRoutes;
+import io.swarm4j.engine.internal.routes.NetworkRoutes;
+import io.swarm4j.engine.internal.routes.NodeRoutes;
+import io.swarm4j.engine.internal.routes.OperatorRoutes;
+import io.swarm4j.engine.internal.routes.PayloadRoutes;
+import io.swarm4j.engine.internal.routes.ServiceRoutes;
+import io.swarm4j.engine.internal.routes.SwarmRoutes;
+import io.swarm4j.engine.internal.routes.SystemRoutes;
+import io.swarm4j.engine.internal.routes.TaskRoutes;
+import io.swarm4j.engine.internal.routes.TopRoute;
+import io.swarm4j.engine.internal.routes.VolumeRoutes;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
@@ -60,7 +96,7 @@ public final class EngineApi implements AutoCloseable {
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
     ExecSessions sessions = new ExecSessions(time.newChance());
     Routes routes = routes(sessions);
-    Doorkeeper doorkeeper = new Doorkeeper(Set.copyOf(builder.names));
+    OriginGuard doorkeeper = new OriginGuard(Set.copyOf(builder.names));
     try {
       events.prepare();
       if (engine != null) {
@@ -102,7 +138,7 @@ public final class EngineApi implements AutoCloseable {
     new ImageRoutes(access, volumes).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
     if (access.engine() != null) {
-      GuestPlaces places = new GuestPlaces(access, guests);
+      ContainerAttachments places = new ContainerAttachments(access, guests);
       new GuestRoutes(access, access.engine(), places).addTo(routes);
       new ConnectRoutes(access, access.engine(), places).addTo(routes);
     }
@@ -119,7 +155,7 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(seat);
   }
 
-  private CompletionStage<Response> answer(Request request, Routes routes, Doorkeeper doorkeeper) {
+  private CompletionStage<Response> answer(Request request, Routes routes, OriginGuard doorkeeper) {
     CompletionStage<Response> answer;
     try {
       doorkeeper.check(request);

@@ -7,6 +7,11 @@ import io.swarm4j.engine.http.Listen;
 import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Errors;
+import io.swarm4j.engine.internal.OriginGuard;
+import io.swarm4j.engine.internal.PerSwarm;
+import io.swarm4j.engine.internal.routes.MonitorRoutes;
 import io.swarm4j.model.Check;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -24,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class MonitorApi implements AutoCloseable {
   private final HttpServer server;
   private final MonitorRoutes routes;
-  private final @Nullable Doorkeeper doorkeeper;
+  private final @Nullable OriginGuard doorkeeper;
   private final PerSwarm<Dashboard> dashboard;
 
   private MonitorApi(NodeSeat seat, Listen.Tcp listen, @Nullable Supplier<String> metrics) {
     routes = new MonitorRoutes(seat, metrics);
     // With TLS, the certificate says under which names this is reached.
-    doorkeeper = listen.tls() == null ? new Doorkeeper(Set.of(seat.hostname())) : null;
+    doorkeeper = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
     dashboard = new PerSwarm<>(seat, Dashboard::withoutOutput);
     server =
         HttpServer.start(

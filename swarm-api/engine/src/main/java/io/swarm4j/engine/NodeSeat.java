@@ -1,6 +1,9 @@
 package io.swarm4j.engine;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.EmbeddedBackend;
+import io.swarm4j.engine.internal.NodeBackend;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ClusterSpec;
@@ -215,11 +218,11 @@ public interface NodeSeat {
 
   /** The seat of a node that is a process of its own. */
   static NodeSeat of(SwarmNode node) {
-    return new ProcessSeat(node);
+    return new NodeBackend(node);
   }
 
   /** The seat of a node of an embedded swarm, which is always part of it. */
   static NodeSeat embedded(Swarm swarm, String hostname) {
-    return new EmbeddedSeat(swarm, hostname);
+    return new EmbeddedBackend(swarm, hostname);
   }
 }

@@ -1,6 +1,9 @@
 package io.swarm4j.node;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.membership.Bootstrap;
+import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.raft.RaftLog;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;

@@ -3,8 +3,8 @@ package io.swarm4j.node;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.ProcessHost;
-import io.swarm4j.internal.Undisturbed;
+import io.swarm4j.internal.Uninterruptibly;
+import io.swarm4j.internal.assembly.ProcessHost;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
@@ -13,7 +13,24 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.NodeDirectory.Memory;
+import io.swarm4j.node.internal.Closeables;
+import io.swarm4j.node.internal.ManagerPart;
+import io.swarm4j.node.internal.MemberNode;
+import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.NodeDirectory.Memory;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.membership.Bootstrap;
+import io.swarm4j.node.internal.membership.DataPlanes;
+import io.swarm4j.node.internal.membership.Joining;
+import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.membership.ManagerLoss;
+import io.swarm4j.node.internal.membership.Recovery;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.SwarmSecurity;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.seal.LockedException;
@@ -623,7 +640,7 @@ public final class SwarmNode implements AutoCloseable {
    * @see io.swarm4j.Swarm#close(Duration)
    */
   public void close(Duration limit) {
-    Undisturbed.run(
+    Uninterruptibly.run(
         time(),
         "swarm-" + hostname() + "-",
         () -> {

@@ -105,7 +105,7 @@ public final class AllocationCheck {
   }
 
   /** Where a ledger and the store do not agree on who holds what. */
-  static List<String> differences(Ledger ledger, State state) {
+  static List<String> differences(AllocatorState ledger, State state) {
     List<String> found = new ArrayList<>();
     Holdings holdings = Holdings.of(state);
     for (Network network : state.networks()) {

@@ -25,11 +25,11 @@ public final class Allocator implements Reconciler {
     this.options = options;
   }
 
-  private record Session(Control control, Ledger ledger) {}
+  private record Session(Control control, AllocatorState ledger) {}
 
   @Override
   public void begin(Control control, Transaction tx) {
-    session = new Session(control, new Ledger(options, control, tx, this::work));
+    session = new Session(control, new AllocatorState(options, control, tx, this::work));
     work(tx);
   }
 

@@ -1,0 +1,249 @@
+package io.swarm4j.docker;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.PortProblem;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.dataplane.kernel.KernelNode;
+import io.swarm4j.network.dataplane.kernel.KernelPlane;
+import io.swarm4j.network.dataplane.kernel.MissingInterface;
+import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import io.swarm4j.network.dns.AddressHolders;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.dns.DnsServer;
+import io.swarm4j.network.dns.ResolvConf;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The parts of a {@link KernelDocker} from one start of its node to the end. Thread-safe. */
+final class KernelPlaneSession {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
+  private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
+  private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
+
+  private final String address;
+  private final Runnable enter;
+  private final Loop loop;
+  private final KernelPlane plane;
+  private final DockerRuntime runtime;
+  private final AddressHolders holders = new AddressHolders();
+  private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
+  private volatile @Nullable KernelNameSockets names;
+  private volatile @Nullable AutoCloseable watch;
+  private volatile Supplier<List<PortProblem>> problems = List::of;
+
+  KernelPlaneSession(
+      DockerRuntime.Builder containers,
+      Ip address,
+      NetworkNamespace namespace,
+      Runnable enter,
+      NodeOptions options,
+      Time time) {
+    this.address = address.toString();
+    this.enter = enter;
+    String name = "swarm-" + options.name();
+    loop = time.newLoop(name + "-network");
+    plane =
+        KernelPlane.builder(address, time.newLoop(name + "-kernel")).namespace(namespace).build();
+    runtime = containers.networkingBy(connection -> new KernelNetworking(connection, node)).build();
+  }
+
+  DockerRuntime runtime() {
+    return runtime;
+  }
+
+  /** Removes all that was made, once the runtime has ended. */
+  void leave() {
+    unfollow(); // lest what is removed is made again
+    plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
+    plane.close();
+  }
+
+  /** Ends, and leaves all that was made as it is. */
+  void detach() {
+    runtime.detach();
+    unfollow();
+    plane.close();
+  }
+
+  private void unfollow() {
+    closeQuietly(watch);
+    closeQuietly(names);
+    loop.close();
+  }
+
+  private static void closeQuietly(@Nullable AutoCloseable resource) {
+    try {
+      if (resource != null) {
+        resource.close();
+      }
+    } catch (Exception failure) {
+      LOG.warn("A part of a node's network did not end in good order", failure);
+    }
+  }
+
+  void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
+    problems = () -> problems(id, states.get());
+    View start = states.get();
+    KernelNode made =
+        new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
+    DnsServer server =
+        DnsServer.builder(address, new Discovery(states), holders, Chance.secure())
+            .upstreams(ResolvConf::nameServers)
+            .askers(new DnsClients(id, states, made))
+            .onThread(enter)
+            .build();
+    names = new KernelNameSockets(server, loop);
+    loop.execute(() -> follow(made, start, states, feed));
+    loop.schedule(FLUSH_CHECK, this::watchForFlush);
+    loop.schedule(WEAR_CHECK, this::watchForWear);
+    node.complete(made);
+  }
+
+  private KernelNameSockets names() {
+    return Objects.requireNonNull(names, "the node has not begun");
+  }
+
+  private void watchForFlush() {
+    plane
+        .restoreIfFlushed()
+        .whenComplete(
+            (restored, failure) -> {
+              if (failure != null) {
+                LOG.debug("the rules of the host are looked at again", failure);
+              } else if (restored) {
+                LOG.warn("the host's firewall lacked the swarm's rules, and has them now");
+              }
+              loop.schedule(FLUSH_CHECK, this::watchForFlush);
+            });
+  }
+
+  private void watchForWear() {
+    plane
+        .renewWornAssociations()
+        .whenComplete(
+            (renewed, failure) -> {
+              if (failure != null) {
+                LOG.warn("encrypted overlays could not be looked at", failure);
+              } else if (renewed > 0) {
+                LOG.info("IPsec associations={} had sent 2^31 packets, and were renewed", renewed);
+              }
+              loop.schedule(WEAR_CHECK, this::watchForWear);
+            });
+  }
+
+  private void follow(KernelNode made, View start, Supplier<View> states, ChangeFeed feed) {
+    holders.reset(start);
+    made.reset(start);
+    ChangeFeed.Listener kernel = made.listener(() -> {});
+    watch =
+        feed.follow(
+            start.revision(),
+            loop,
+            new ChangeFeed.Listener() {
+              @Override
+              public void changed(Commit commit, List<Change> changes) {
+                holders.apply(commit.changes());
+                kernel.changed(commit, changes);
+              }
+
+              @Override
+              public void lost(long revision) {
+                follow(made, states.get(), states, feed);
+              }
+            });
+  }
+
+  List<Fault> unsupported(NetworkSpec spec) {
+    return plane.unsupported(spec);
+  }
+
+  /** What differs, or differed, of the kernel and of the name server. */
+  CompletionStage<List<Difference>> diagnose(boolean repair) {
+    return node.thenCompose(made -> made.diagnose(repair))
+        .thenApply(
+            kernel -> {
+              List<Difference> found = new ArrayList<>(kernel);
+              found.addAll(names().differences());
+              for (PortProblem problem : portProblems()) {
+                found.add(
+                    new Difference(
+                        "port " + problem.address().getPort() + " of service " + problem.service(),
+                        "open",
+                        problem.cause()));
+              }
+              return found;
+            });
+  }
+
+  List<PortProblem> portProblems() {
+    return problems.get();
+  }
+
+  private List<PortProblem> problems(NodeId id, View view) {
+    KernelNode made = node.isDone() ? node.join() : null;
+    if (made == null) {
+      return List.of();
+    }
+    Node self = view.node(id);
+    String hostname = self == null ? "" : self.hostname();
+    List<PortProblem> found = new ArrayList<>();
+    for (PublishedPort port : made.held()) {
+      Ip at = port.bind() == null ? Ip.parse(address) : port.bind();
+      for (Service service : view.services()) {
+        boolean publishes =
+            service.endpoint().ports().stream()
+                .anyMatch(
+                    own -> own.published() == port.port() && own.protocol() == port.protocol());
+        if (publishes) {
+          found.add(
+              new PortProblem(
+                  service.name(),
+                  hostname,
+                  new InetSocketAddress(at.toInetAddress(), port.port()),
+                  "another program of the host listens there"));
+        }
+      }
+    }
+    for (MissingInterface asked : made.missing()) {
+      Service service = view.service(asked.service());
+      found.add(
+          new PortProblem(
+              service == null ? "" : service.name(),
+              hostname,
+              InetSocketAddress.createUnresolved(asked.name(), asked.port()),
+              "no interface of that name"));
+    }
+    return found;
+  }
+
+  long appliedRevision() {
+    return node.isDone() ? node.join().appliedRevision() : 0;
+  }
+
+  CompletionStage<Void> inForce(long revision) {
+    return node.thenCompose(made -> made.inForce(revision));
+  }
+}

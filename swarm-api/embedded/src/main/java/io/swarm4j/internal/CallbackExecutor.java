@@ -1,0 +1,150 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the engine's results to its users: what they have follow on one runs on a thread that may
+ * block, and never on a loop, where it would hold up the whole swarm.
+ *
+ * <p>One thread serves many results; where it is held up while others wait, another joins it.
+ */
+public final class CallbackExecutor implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofMillis(5);
+
+  /** Threads that give out what is left when the swarm is closed. */
+  private static final int LAST_THREADS = 16;
+
+  private final Loop loop;
+  private final @Nullable BlockingWork threads;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private long taken;
+  private int serving;
+  private boolean watched;
+  private boolean closed;
+
+  /**
+   * Without any thread yet; under virtual time there are none, and one thread owns all.
+   *
+   * @param name name of the threads
+   */
+  public CallbackExecutor(Time time, String name, Loop loop) {
+    this.loop = loop;
+    threads = time instanceof VirtualTime ? null : new BlockingWork(time, name, loop);
+  }
+
+  /** The same result for users. */
+  <T> CompletionStage<T> of(CompletionStage<T> origin) {
+    if (threads == null || origin.toCompletableFuture().isDone()) {
+      return origin;
+    }
+    Result<T> result = new Result<>(origin.toCompletableFuture());
+    origin.whenComplete(
+        (value, failure) -> {
+          if (result.onlyAwaited || !accept(threads, () -> result.end(value, failure))) {
+            result.end(value, failure);
+          }
+        });
+    return result;
+  }
+
+  private synchronized boolean accept(BlockingWork work, Runnable end) {
+    if (closed) {
+      return false;
+    }
+    waiting.add(end);
+    if (serving == 0) {
+      begin(work);
+    } else if (!watched) {
+      watched = true;
+      watch(work, taken);
+    }
+    return true;
+  }
+
+  private void begin(BlockingWork work) {
+    serving++;
+    work.execute(this::serve);
+  }
+
+  private void serve() {
+    for (Runnable end = next(); end != null; end = next()) {
+      end.run();
+    }
+  }
+
+  private synchronized @Nullable Runnable next() {
+    Runnable end = waiting.poll();
+    if (end == null) {
+      serving--;
+    } else {
+      taken++;
+    }
+    return end;
+  }
+
+  private void watch(BlockingWork work, long seen) {
+    loop.schedule(PATIENCE, () -> look(work, seen));
+  }
+
+  private synchronized void look(BlockingWork work, long seen) {
+    watched = !waiting.isEmpty() && !closed;
+    if (watched) {
+      if (taken == seen) {
+        begin(work);
+      }
+      watch(work, taken);
+    }
+  }
+
+  /**
+   * The result itself, for a caller that only waits for it. If nothing follows on what users would
+   * have, no thread is woken to end that.
+   */
+  static <T> CompletableFuture<T> origin(CompletionStage<T> stage) {
+    if (!(stage instanceof Result<T> result)) {
+      return stage.toCompletableFuture();
+    }
+    result.onlyAwaited = result.getNumberOfDependents() == 0;
+    return result.origin;
+  }
+
+  /** Ends the threads as soon as what runs on them has ended. */
+  @Override
+  public void close() {
+    if (threads == null) {
+      return;
+    }
+    synchronized (this) {
+      for (int i = 0; !closed && i < Math.min(waiting.size(), LAST_THREADS); i++) {
+        begin(threads);
+      }
+      closed = true;
+    }
+    threads.finish();
+  }
+
+  private static final class Result<T> extends CompletableFuture<T> {
+    private final CompletableFuture<T> origin;
+    private volatile boolean onlyAwaited;
+
+    private Result(CompletableFuture<T> origin) {
+      this.origin = origin;
+    }
+
+    private void end(T value, @Nullable Throwable failure) {
+      if (failure == null) {
+        complete(value);
+      } else {
+        completeExceptionally(failure);
+      }
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.internal.Host;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * A watch that goes on with the present state when changes are no longer to be had: because it was
+ * too slow, or because its manager has caught up from a snapshot. Thread-safe.
+ */
+public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
+  private final Host host;
+  private final Consumer<Commit> onCommit;
+  private final LongConsumer onGap;
+  private AutoCloseable present = () -> {};
+  private boolean closed;
+
+  private EndlessWatch(Host host, Consumer<Commit> onCommit, LongConsumer onGap) {
+    this.host = host;
+    this.onCommit = onCommit;
+    this.onGap = onGap;
+  }
+
+  /**
+   * Watches all commits after a revision, on the thread for watchers.
+   *
+   * @param onGap told the last revision before a gap, once what follows the gap is watched
+   */
+  public static AutoCloseable begin(
+      Host host, long after, Consumer<Commit> onCommit, LongConsumer onGap) {
+    EndlessWatch watch = new EndlessWatch(host, onCommit, onGap);
+    watch.follow(after);
+    return watch;
+  }
+
+  private synchronized void follow(long after) {
+    if (!closed) {
+      present = host.follow(after, host.watchLoop(), this);
+    }
+  }
+
+  @Override
+  public void changed(Commit commit, List<Change> changes) {
+    onCommit.accept(commit);
+  }
+
+  @Override
+  public void lost(long revision) {
+    follow(host.known().revision());
+    onGap.accept(revision);
+  }
+
+  @Override
+  public synchronized void close() throws Exception {
+    closed = true;
+    present.close();
+  }
+}

@@ -1,0 +1,51 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
+import io.swarm4j.store.View;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * The volumes of a node, of which those that its tasks have cannot be removed.
+ *
+ * @param volumes as the node's runtime keeps them
+ */
+record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volumes {
+
+  @Override
+  public CompletionStage<List<Volume>> list() {
+    return engine.forUsers(volumes.list());
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove(String name) {
+    return engine.forUsers(engine.caughtUp().thenCompose(done -> removeIfUnused(name)));
+  }
+
+  private CompletionStage<Boolean> removeIfUnused(String name) {
+    View view = engine.known();
+    List<Task> users =
+        view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();
+    if (!users.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new ConflictException(
+              "volume "
+                  + name
+                  + " is in use by "
+                  + users.stream().map(view::nameOf).distinct().collect(Collectors.joining(", "))
+                  + "; remove the service first"));
+    }
+    return volumes.remove(name);
+  }
+
+  private static boolean isUser(Task task, String name, View view) {
+    return view.specOf(task).task().container().mounts().stream()
+        .anyMatch(mount -> mount.isLocalData() && name.equals(mount.source()));
+  }
+}

@@ -1,0 +1,120 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.store.State;
+import io.swarm4j.store.VersionedNames;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds objects as Docker does: by whole id, then by name, then by unique id prefix. */
+final class Lookup {
+  private Lookup() {}
+
+  static Service service(State state, String key) {
+    Service meant = byId(key, id -> state.service(ServiceId.parse(id)));
+    if (meant == null || meant.isRemoved()) {
+      meant = state.serviceNamed(key);
+    }
+    if (meant != null) {
+      return meant; // without a look at all others
+    }
+    return find(
+        "service",
+        key,
+        state.services().stream().filter(service -> !service.isRemoved()).toList(),
+        Service::name);
+  }
+
+  static Node node(State state, String key) {
+    return find("node", key, state.nodes(), Node::hostname);
+  }
+
+  static Network network(State state, String key) {
+    Network meant = byId(key, id -> state.network(NetworkId.parse(id)));
+    if (meant == null) {
+      meant = state.networkNamed(key);
+    }
+    if (meant != null) {
+      return meant;
+    }
+    return find("network", key, state.networks(), Network::name);
+  }
+
+  static Task task(State state, String key) {
+    Task meant = taskWithId(state, key);
+    if (meant != null) {
+      return meant;
+    }
+    return find("task", key, state.tasks(), task -> task.id().toString());
+  }
+
+  /** The task with a whole id; null if there is none. */
+  static @Nullable Task taskWithId(State state, String id) {
+    return byId(id, whole -> state.task(TaskId.parse(whole)));
+  }
+
+  static Secret secret(State state, String key) {
+    Secret exact = VersionedNames.secret(state, key);
+    return exact != null
+        ? exact
+        : find("secret", key, state.secrets(), secret -> secret.id().toString());
+  }
+
+  static Config config(State state, String key) {
+    Config exact = VersionedNames.config(state, key);
+    return exact != null
+        ? exact
+        : find("config", key, state.configs(), config -> config.id().toString());
+  }
+
+  private static <T> @Nullable T byId(String key, Function<String, @Nullable T> find) {
+    Objects.requireNonNull(key, "name or id");
+    try {
+      return key.length() == Id.TEXT_LENGTH ? find.apply(key) : null;
+    } catch (InvalidSpecException aName) {
+      return null;
+    }
+  }
+
+  private static <T extends StoreObject> T find(
+      String kind, String key, List<T> candidates, Function<T, String> name) {
+    Objects.requireNonNull(key, "name or id");
+    List<Predicate<T>> rules =
+        List.of(
+            each -> key.length() == Id.TEXT_LENGTH && each.id().toString().equals(key),
+            each -> name.apply(each).equalsIgnoreCase(key),
+            each -> !key.isEmpty() && each.id().toString().startsWith(key));
+    for (Predicate<T> rule : rules) {
+      List<T> matches = candidates.stream().filter(rule).toList();
+      if (matches.size() == 1) {
+        return matches.get(0);
+      } else if (matches.size() > 1) {
+        throw new ConflictException(
+            ConflictException.Kind.AMBIGUOUS,
+            kind
+                + " "
+                + key
+                + " is ambiguous ("
+                + matches.size()
+                + " matches found); give more characters of the id");
+      }
+    }
+    throw NotFoundException.of(kind, key);
+  }
+}

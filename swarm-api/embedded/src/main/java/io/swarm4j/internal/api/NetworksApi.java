@@ -1,0 +1,195 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Networks;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NetworkSpec.IpPool;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.Service;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.ipam.Holdings;
+import io.swarm4j.network.ipam.PoolUsage;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Networks through the leader. */
+public record NetworksApi(Host engine) implements Networks {
+  private static final Logger LOG = LoggerFactory.getLogger(NetworksApi.class);
+
+  /** Longer than tasks usually get to stop. */
+  private static final Duration LAST_TASKS_LIMIT = Duration.ofSeconds(45);
+
+  @Override
+  public Network create(NetworkSpec spec) {
+    return engine.join(createAsync(spec));
+  }
+
+  @Override
+  public CompletionStage<Network> createAsync(NetworkSpec spec) {
+    return engine.submit(
+        tx -> {
+          NetworkSurroundings surroundings = engine.surroundings();
+          boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
+          NetworkSpec usable = ofStack ? surroundings.ofStack(spec) : spec;
+          Admission.newNetwork(tx, usable, surroundings);
+          if (!usable.equals(spec)) {
+            LOG.warn(NetworkSurroundings.otherSubnet(spec));
+          }
+          surroundings.shortfall(spec).ifPresent(LOG::warn);
+          return tx.put(Network.create(engine.ids().network(), usable));
+        });
+  }
+
+  @Override
+  public void remove(String network) {
+    engine.join(removeAsync(network));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> removeAsync(String network) {
+    NetworkId id = get(network).id();
+    return engine
+        .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
+        .thenCompose(inTime -> engine.submit(tx -> remove(tx, network)))
+        .thenAccept(removed -> {});
+  }
+
+  private static Network remove(Transaction tx, String network) {
+    Network present = changeable(tx, network);
+    requireUnused(tx, present);
+    tx.delete(present.id());
+    return present;
+  }
+
+  private static Network changeable(State state, String network) {
+    Network builtIn = builtIn(state, network);
+    if (builtIn != null) {
+      throw new PermissionDeniedException(
+          builtIn.name() + " is a pre-defined network: it cannot be removed or changed");
+    }
+    return Lookup.network(state, network);
+  }
+
+  /** A network that each node has and nobody has created; null if that is not it. */
+  private static @Nullable Network builtIn(State state, String network) {
+    Network found = NetworkLookup.find(state, network);
+    return found == null || state.network(found.id()) != null ? null : found;
+  }
+
+  /** Whether all that keeps a network is that tasks of removed services have not ended yet. */
+  private static boolean awaitsTasks(State state, NetworkId id) {
+    Network network = state.network(id);
+    if (network == null) {
+      return false;
+    }
+    boolean waits = false;
+    for (Service service : state.services()) {
+      if (uses(state, service, network)) {
+        if (!service.isRemoved()) {
+          return false; // no waiting would help
+        }
+        waits |= !state.tasksOf(service.id()).isEmpty();
+      }
+    }
+    return waits;
+  }
+
+  private static boolean uses(State state, Service service, Network network) {
+    return ServiceWrites.neededSpecs(service).stream()
+        .flatMap(spec -> spec.task().networks().stream())
+        .anyMatch(wish -> network.equals(NetworkLookup.find(state, wish.network())));
+  }
+
+  private static void requireUnused(State state, Network network) {
+    List<Service> services = new ArrayList<>(state.services());
+    services.sort(Comparator.comparing(Service::isRemoved)); // those that only end need no remedy
+    for (Service service : services) {
+      if (service.isRemoved() && state.tasksOf(service.id()).isEmpty()) {
+        continue;
+      }
+      if (network.spec().ingress() && NetworkLookup.publishesIngress(service.spec())) {
+        throw new ConflictException(
+            ConflictException.Kind.IN_USE,
+            "ingress network cannot be removed because service "
+                + service.name()
+                + " depends on it");
+      }
+      if (uses(state, service, network)) {
+        throw new ConflictException(
+            ConflictException.Kind.IN_USE,
+            "network "
+                + network.name()
+                + " is in use by "
+                + Guests.userOfNetwork(service)
+                + (service.isRemoved()
+                    ? ", which is removed, but whose tasks have not ended yet; try again later"
+                    : "; remove that first"));
+      }
+    }
+  }
+
+  @Override
+  public Network get(String network) {
+    Network builtIn = builtIn(engine.view(), network);
+    return builtIn == null ? Lookup.network(engine.view(), network) : builtIn;
+  }
+
+  @Override
+  public Network addPool(String network, IpPool pool) {
+    return engine.join(addPoolAsync(network, pool));
+  }
+
+  @Override
+  public CompletionStage<Network> addPoolAsync(String network, IpPool pool) {
+    return engine.submit(
+        tx -> {
+          Network present = changeable(tx, network);
+          List<IpPool> pools = new ArrayList<>(present.spec().pools());
+          present.pools().stream()
+              .filter(own -> pools.stream().noneMatch(p -> p.subnet().equals(own.subnet())))
+              .forEach(pools::add);
+          pools.add(pool);
+          NetworkSpec wider = present.spec().withPools(pools);
+          Check.of("NetworkSpec")
+              .addAll(engine.surroundings().check(tx, wider, present.id()))
+              .orThrow();
+          return tx.put(
+              new Network(present.id(), present.meta(), wider, present.pools(), present.vni()));
+        });
+  }
+
+  @Override
+  public List<PoolUsage> usage(String network) {
+    return Holdings.of(engine.view()).usage(get(network));
+  }
+
+  @Override
+  public SortedMap<Ip, List<Id>> holders(String network) {
+    return Holdings.of(engine.view()).of(get(network).id());
+  }
+
+  @Override
+  public List<Network> list() {
+    return engine.view().networks().stream().sorted(Comparator.comparing(Network::name)).toList();
+  }
+}

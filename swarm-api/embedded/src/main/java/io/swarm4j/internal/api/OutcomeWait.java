@@ -1,0 +1,182 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Convergence;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.explain.Convergences;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Waits until each of some services has an outcome, all at the same moment. Looks whenever
+ * something changes, and when time alone may have decided; runs on the loop for watchers.
+ */
+final class OutcomeWait {
+  /** How soon ports that are not open are looked at again. */
+  private static final Duration PORTS_AGAIN = Duration.ofMillis(200);
+
+  private final Host host;
+  private final Loop loop;
+  private final List<ServiceId> services;
+  private final Duration timeout;
+  private final Duration steady;
+  private final CompletableFuture<Map<ServiceId, Convergence>> result = new CompletableFuture<>();
+  private AutoCloseable watch = () -> {};
+  private Timer next = Timer.NONE;
+  private boolean confirming;
+  private boolean late;
+
+  private OutcomeWait(Host host, List<ServiceId> services, Duration timeout, Duration steady) {
+    this.host = host;
+    this.loop = host.watchLoop();
+    this.services = services;
+    this.timeout = Objects.requireNonNull(timeout, "timeout");
+    this.steady = Objects.requireNonNull(steady, "steady");
+  }
+
+  /**
+   * Begins to wait.
+   *
+   * @param steady how long tasks have to run before they count
+   * @return the outcomes, in the order of {@code services}; fails when the swarm is closed
+   */
+  static CompletionStage<Map<ServiceId, Convergence>> begin(
+      Host host, List<ServiceId> services, Duration timeout, Duration steady) {
+    OutcomeWait wait = new OutcomeWait(host, services, timeout, steady);
+    host.untilClosed(wait.result);
+    wait.loop.execute(wait::begin);
+    return wait.result;
+  }
+
+  private void begin() {
+    Timer limit = loop.schedule(timeout, this::timeIsOver);
+    result.whenComplete(
+        (outcomes, failure) -> {
+          limit.cancel();
+          loop.execute(this::end);
+        });
+    follow();
+  }
+
+  private void end() {
+    next.cancel();
+    Host.closeQuietly(watch);
+  }
+
+  private void follow() {
+    View start = host.known();
+    look();
+    if (!result.isDone()) {
+      watch = host.watch(start.revision(), this::matters, new Follower());
+    }
+  }
+
+  private boolean matters(Change change) {
+    return change.latest() instanceof Node
+        || (change.latest() instanceof Task task && services.contains(task.serviceId()))
+        || (change.latest() instanceof Service service && services.contains(service.id()));
+  }
+
+  private final class Follower implements ChangeFeed.Listener {
+    @Override
+    public void changed(Commit commit, List<Change> changes) {
+      look();
+    }
+
+    @Override
+    public void lost(long revision) {
+      follow();
+    }
+  }
+
+  private Convergences present(View view, ServiceId id) {
+    return host.present(view, view.service(id), steady);
+  }
+
+  private void look() {
+    if (confirming || result.isDone()) {
+      return;
+    }
+    View view = host.known();
+    if (outcomes(view) != null) {
+      confirming = true;
+      host.networkInForce().whenComplete((inForce, failure) -> loop.execute(this::confirm));
+      return;
+    }
+    next.cancel();
+    Duration wait = untilNext(view);
+    next = wait == null ? Timer.NONE : loop.schedule(wait, this::look);
+  }
+
+  /** The state that was judged is in force for traffic, too, if it still is the same. */
+  private void confirm() {
+    confirming = false;
+    Map<ServiceId, Convergence> outcomes = outcomes(host.known());
+    if (outcomes != null) {
+      result.complete(outcomes);
+    } else if (late) {
+      timeIsOver();
+    } else {
+      look();
+    }
+  }
+
+  private @Nullable Map<ServiceId, Convergence> outcomes(View view) {
+    Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
+    for (ServiceId id : services) {
+      Convergence outcome = present(view, id).judge(id);
+      if (outcome == null) {
+        return null;
+      }
+      outcomes.put(id, outcome);
+    }
+    return outcomes;
+  }
+
+  /** How long nothing but a change of the state can bring an outcome; null for ever. */
+  private @Nullable Duration untilNext(View view) {
+    List<Duration> waits = new ArrayList<>();
+    for (ServiceId id : services) {
+      Convergences present = present(view, id);
+      Instant due = present.next(id);
+      if (due.isBefore(Instant.MAX)) {
+        waits.add(Duration.between(present.now(), due));
+      } else if (!present.ports().isEmpty()) {
+        waits.add(PORTS_AGAIN);
+      }
+    }
+    return waits.stream().min(Duration::compareTo).orElse(null);
+  }
+
+  private void timeIsOver() {
+    late = true;
+    if (confirming || result.isDone()) {
+      return;
+    }
+    View view = host.known();
+    Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
+    for (ServiceId id : services) {
+      Convergences present = present(view, id);
+      Convergence outcome = present.judge(id);
+      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : outcome);
+    }
+    result.complete(outcomes);
+  }
+}

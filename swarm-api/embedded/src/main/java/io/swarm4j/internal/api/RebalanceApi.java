@@ -1,0 +1,99 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Rebalance;
+import io.swarm4j.RebalancePlan;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.plan.RebalancePlanner;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Rebalancing;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** Rebalancing through the leader. */
+public record RebalanceApi(Host engine) implements Rebalance {
+
+  @Override
+  public RebalancePlan plan() {
+    return plan(engine.view());
+  }
+
+  private RebalancePlan plan(State state) {
+    EngineOptions options = engine.options();
+    return RebalancePlanner.plan(state, options.placement(), options.time().now());
+  }
+
+  @Override
+  public Rebalancing apply(RebalancePlan plan) {
+    return engine.join(
+        engine.submit(
+            tx -> {
+              if (!plan(tx).moves().equals(plan.moves())) {
+                throw new ConflictException(
+                    "the swarm has changed since revision "
+                        + plan.revision()
+                        + ", and other tasks would move now; make the plan again");
+              }
+              return start(tx);
+            }));
+  }
+
+  @Override
+  public Rebalancing start() {
+    return engine.join(startAsync());
+  }
+
+  @Override
+  public CompletionStage<Rebalancing> startAsync() {
+    return engine.submit(RebalanceApi::start);
+  }
+
+  private static Rebalancing start(Transaction tx) {
+    Rebalancing present = tx.cluster().rebalancing();
+    return present != null && present.isUnderWay() ? present : put(tx, Rebalancing.begun(tx.now()));
+  }
+
+  private static Rebalancing put(Transaction tx, Rebalancing rebalancing) {
+    tx.put(tx.cluster().withRebalancing(rebalancing));
+    return rebalancing;
+  }
+
+  @Override
+  public Rebalancing cancel() {
+    return engine.join(cancelAsync());
+  }
+
+  @Override
+  public CompletionStage<Rebalancing> cancelAsync() {
+    return engine.submit(
+        tx -> {
+          Rebalancing present = tx.cluster().rebalancing();
+          if (present == null || !present.isUnderWay()) {
+            throw new ConflictException(
+                present == null
+                    ? "there is no rebalancing to cancel"
+                    : "there is no rebalancing to cancel; the last one ended at "
+                        + present.ended());
+          }
+          return put(tx, present.ended(tx.now(), "cancelled"));
+        });
+  }
+
+  @Override
+  public Optional<Rebalancing> last() {
+    return Optional.ofNullable(engine.view().cluster().rebalancing());
+  }
+
+  @Override
+  public boolean await(Duration timeout) {
+    return engine.await(view -> !isUnderWay(view), timeout);
+  }
+
+  private static boolean isUnderWay(State state) {
+    Rebalancing present = state.cluster().rebalancing();
+    return present != null && present.isUnderWay();
+  }
+}

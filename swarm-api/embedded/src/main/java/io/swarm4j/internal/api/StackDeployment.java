@@ -1,0 +1,290 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Stacks.Deployment;
+import io.swarm4j.Stacks.Leftovers;
+import io.swarm4j.compose.ComposeException;
+import io.swarm4j.compose.ComposeFault;
+import io.swarm4j.compose.ExternalReference;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.model.ChangePolicy;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.VersionedNames;
+import io.swarm4j.time.Ids;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** One deployment of a stack inside its transaction: all of it, or a list of faults. */
+final class StackDeployment {
+  private final Transaction tx;
+  private final Ids ids;
+  private final Admission admission;
+  private final NetworkSurroundings surroundings;
+  private final Stack stack;
+  private final ImagePins pins;
+  private final List<String> created = new ArrayList<>();
+  private final List<String> updated = new ArrayList<>();
+  private final List<String> unchanged = new ArrayList<>();
+  private final List<String> removed = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
+  private final List<Fault> faults = new ArrayList<>();
+  private final Set<String> told = new HashSet<>();
+
+  /** New versions of secrets and configs that were there before. */
+  private final List<PayloadVersion> news = new ArrayList<>();
+
+  StackDeployment(
+      Transaction tx,
+      Ids ids,
+      Admission admission,
+      NetworkSurroundings surroundings,
+      Stack stack,
+      ImagePins pins) {
+    this.tx = tx;
+    this.ids = ids;
+    this.admission = admission;
+    this.surroundings = surroundings;
+    this.stack = stack;
+    this.pins = pins;
+  }
+
+  Deployment run(Leftovers leftovers) {
+    List<ComposeFault> missing = missingExternals();
+    missing.forEach(external -> told.add(external.value()));
+    stack.networks().forEach(spec -> collect(spec.name(), () -> network(spec)));
+    stack.secrets().forEach(this::secret);
+    stack.configs().forEach(this::config);
+    if (leftovers == Leftovers.PRUNE) {
+      prune();
+    }
+    stack.services().forEach(spec -> collect(spec.name(), () -> service(spec)));
+    if (!missing.isEmpty()) {
+      throw ComposeException.of(missing, faults);
+    }
+    if (!faults.isEmpty()) {
+      throw new InvalidSpecException(faults);
+    }
+    return new Deployment(
+        List.copyOf(created),
+        List.copyOf(updated),
+        List.copyOf(unchanged),
+        List.copyOf(removed),
+        List.copyOf(warnings));
+  }
+
+  private void collect(String name, Runnable step) {
+    try {
+      step.run();
+    } catch (InvalidSpecException refused) {
+      refused.faults().stream()
+          .filter(fault -> !isToldOfExternal(fault))
+          .forEach(fault -> faults.add(fault.under(name)));
+    }
+  }
+
+  /** An external object that is missing is one fault, however many services want it. */
+  private boolean isToldOfExternal(Fault fault) {
+    return fault.code() == Fault.Code.UNKNOWN_REFERENCE && told.contains(fault.value());
+  }
+
+  private List<ComposeFault> missingExternals() {
+    List<ComposeFault> missing = new ArrayList<>();
+    for (ExternalReference external : stack.externals()) {
+      boolean there =
+          switch (external.kind()) {
+            case NETWORK -> NetworkLookup.find(tx, external.name()) != null;
+            case SECRET -> VersionedNames.secret(tx, external.name()) != null;
+            case CONFIG -> VersionedNames.config(tx, external.name()) != null;
+            default -> true;
+          };
+      if (!there) {
+        missing.add(
+            new ComposeFault(
+                external.mark(),
+                Fault.Code.UNKNOWN_REFERENCE,
+                external.path(),
+                external.name(),
+                "the external "
+                    + external.kind().name().toLowerCase(Locale.ROOT)
+                    + " '"
+                    + external.name()
+                    + "' does not exist; create it first, or remove 'external' to have it made"));
+      }
+    }
+    return missing;
+  }
+
+  private void network(NetworkSpec wanted) {
+    NetworkSpec spec = surroundings.ofStack(wanted);
+    if (!spec.equals(wanted)) {
+      warnings.add(NetworkSurroundings.otherSubnet(wanted));
+    }
+    surroundings.shortfall(spec).ifPresent(warnings::add);
+    Network present = tx.networkNamed(spec.name());
+    if (present != null) {
+      boolean otherSubnet = present.spec().equals(wanted.withPools(List.of()));
+      if (otherSubnet && !spec.pools().isEmpty()) {
+        warnings.add(
+            "network "
+                + spec.name()
+                + " keeps the subnet that it has; for "
+                + spec.pools().get(0).subnet()
+                + " remove the stack first");
+      }
+      Check.of("NetworkSpec")
+          .that(
+              otherSubnet || present.spec().equals(wanted),
+              Fault.Code.UNSUPPORTED,
+              "",
+              spec,
+              present.spec()
+                  + ": networks do not change; give it another name, or remove the stack first")
+          .orThrow();
+      unchanged.add("network " + spec.name());
+      return;
+    }
+    Admission.newNetwork(tx, spec, surroundings);
+    tx.put(Network.create(ids.network(), spec));
+    created.add("network " + spec.name());
+  }
+
+  private void secret(SecretSpec spec) {
+    Secret present = tx.secretNamed(spec.name());
+    if (present == null) {
+      put(new Secret(ids.secret(), Meta.NEW, spec, 1));
+      created.add("secret " + spec.name());
+    } else if (!present.spec().data().equals(spec.data())) {
+      news.add(put(new Secret(ids.secret(), Meta.NEW, spec, present.version() + 1)));
+      updated.add("secret " + spec.name());
+    } else {
+      unchanged.add("secret " + spec.name());
+    }
+  }
+
+  private void config(ConfigSpec spec) {
+    Config present = tx.configNamed(spec.name());
+    if (present == null) {
+      put(new Config(ids.config(), Meta.NEW, spec, 1));
+      created.add("config " + spec.name());
+    } else if (!present.spec().data().equals(spec.data())) {
+      news.add(put(new Config(ids.config(), Meta.NEW, spec, present.version() + 1)));
+      updated.add("config " + spec.name());
+    } else {
+      unchanged.add("config " + spec.name());
+    }
+  }
+
+  private <T extends StoreObject & VersionedPayload> PayloadVersion put(T payload) {
+    collect(payload.which().name(), () -> Admission.payload(payload));
+    tx.put(payload);
+    return payload.which();
+  }
+
+  private void service(ServiceSpec wanted) {
+    Service present = tx.serviceNamed(wanted.name());
+    ServiceSpec spec =
+        pins.pin(withUsableAddresses(wanted), present == null ? null : present.spec());
+    if (present != null) {
+      spec = spec.withLeftOut(present.spec().leftOut()); // a file says nothing of that
+    }
+    if (present == null) {
+      admission.newService(spec);
+      tx.put(Service.create(ids.service(), spec));
+      created.add("service " + spec.name());
+    } else if (present.spec().equals(spec)) {
+      unchanged.add("service " + spec.name());
+    } else {
+      admission.changedService(present, spec);
+      ServiceWrites.update(tx, present, spec);
+      updated.add("service " + spec.name());
+    }
+    if (present != null && present.spec().task().equals(spec.task())) {
+      tellOfFormerVersions(spec);
+    }
+  }
+
+  /** Tasks that run on do not see what has changed in a file of the stack, unless told to. */
+  private void tellOfFormerVersions(ServiceSpec spec) {
+    for (PayloadReference reference : spec.task().container().payloads()) {
+      if (reference.onChange() == ChangePolicy.NONE && news.stream().anyMatch(reference::follows)) {
+        warnings.add(
+            spec.name()
+                + ": running tasks keep the former version of "
+                + (reference.isSecret() ? "secret " : "config ")
+                + reference.target()
+                + "; set x-on-change to restart, signal or hot to have them follow");
+      }
+    }
+  }
+
+  /** Fixed addresses that are not of their network have no effect, as for the docker CLI. */
+  private ServiceSpec withUsableAddresses(ServiceSpec spec) {
+    List<NetworkAttachmentSpec> wishes = spec.task().networks();
+    if (wishes.stream().allMatch(wish -> wish.address() == null)) {
+      return spec;
+    }
+    List<NetworkAttachmentSpec> usable = new ArrayList<>();
+    for (NetworkAttachmentSpec wish : wishes) {
+      Network network = NetworkLookup.find(tx, wish.network());
+      Ip address = wish.address();
+      boolean fits =
+          address == null
+              || network == null
+              || Admission.pools(network).stream()
+                  .anyMatch(pool -> pool.subnet().contains(address));
+      usable.add(
+          fits
+              ? wish
+              : new NetworkAttachmentSpec(
+                  wish.network(), wish.aliases(), null, wish.driverOptions()));
+      if (!fits) {
+        warnings.add(
+            spec.name()
+                + ": address "
+                + address
+                + " is not one of network "
+                + wish.network()
+                + "; the task gets the next free one");
+      }
+    }
+    return spec.withTask(spec.task().withNetworks(usable));
+  }
+
+  private void prune() {
+    Set<String> kept = stack.services().stream().map(ServiceSpec::name).collect(Collectors.toSet());
+    for (Service service : List.copyOf(tx.services())) {
+      if (!service.isRemoved()
+          && stack.name().equals(service.spec().labels().get(Stack.NAMESPACE_LABEL))
+          && !kept.contains(service.name())) {
+        tx.put(service.withRemoved(tx.now()));
+        removed.add("service " + service.name());
+      }
+    }
+  }
+}

@@ -1,0 +1,112 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.VersionedNames;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The removal of a stack: its services at once; its networks, secrets and configs when their tasks
+ * have ended, unless somebody else uses them, or the stack has been deployed again meanwhile.
+ *
+ * @param services those whose tasks must end first, some of which an earlier removal may have left
+ * @param rest what there was besides when the removal began
+ */
+record StackRemoval(String stack, List<Service> services, List<Id> rest) {
+  private static final Logger LOG = LoggerFactory.getLogger(StackRemoval.class);
+
+  /**
+   * Removes the services.
+   *
+   * @throws NotFoundException if nothing belongs to the stack
+   */
+  static StackRemoval begin(Transaction tx, String stack) {
+    List<Service> services =
+        tx.services().stream().filter(service -> owns(stack, service)).toList();
+    List<Id> rest = new ArrayList<>();
+    tx.networks().stream()
+        .filter(network -> stack.equals(network.spec().labels().get(Stack.NAMESPACE_LABEL)))
+        .forEach(network -> rest.add(network.id()));
+    tx.secrets().stream()
+        .filter(secret -> stack.equals(secret.spec().labels().get(Stack.NAMESPACE_LABEL)))
+        .forEach(secret -> rest.add(secret.id()));
+    tx.configs().stream()
+        .filter(config -> stack.equals(config.spec().labels().get(Stack.NAMESPACE_LABEL)))
+        .forEach(config -> rest.add(config.id()));
+    if (services.isEmpty() && rest.isEmpty()) {
+      throw NotFoundException.of("stack", stack);
+    }
+    services.stream()
+        .filter(service -> !service.isRemoved())
+        .forEach(service -> tx.put(service.withRemoved(tx.now())));
+    return new StackRemoval(stack, services, List.copyOf(rest));
+  }
+
+  static boolean owns(String stack, Service service) {
+    return stack.equals(service.spec().labels().get(Stack.NAMESPACE_LABEL));
+  }
+
+  /** Removes the rest. */
+  String finish(Transaction tx) {
+    List<Service> present = tx.services().stream().filter(service -> !service.isRemoved()).toList();
+    if (present.stream().noneMatch(service -> owns(stack, service))) {
+      Map<Id, Service> users = users(tx, present);
+      for (Id id : rest) {
+        Service user = users.get(id);
+        if (user != null) {
+          LOG.info("stack={}: {} stays, for service {} uses it", stack, name(tx, id), user.name());
+        } else if (tx.object(id) != null) {
+          tx.delete(id);
+        }
+      }
+    }
+    return stack;
+  }
+
+  private static Map<Id, Service> users(State state, List<Service> services) {
+    Map<Id, Service> users = new HashMap<>();
+    for (Service service : services) {
+      for (ServiceSpec spec : ServiceWrites.neededSpecs(service)) {
+        for (NetworkAttachmentSpec wish : spec.task().networks()) {
+          note(users, NetworkLookup.find(state, wish.network()), service);
+        }
+        for (PayloadReference reference : spec.task().container().payloads()) {
+          VersionedPayload used = VersionedNames.payload(state, reference);
+          note(users, used instanceof StoreObject object ? object : null, service);
+        }
+      }
+    }
+    return users;
+  }
+
+  private static void note(Map<Id, Service> users, @Nullable StoreObject used, Service by) {
+    if (used != null) {
+      users.putIfAbsent(used.id(), by);
+    }
+  }
+
+  private static String name(State state, Id id) {
+    StoreObject object = state.object(id);
+    return object instanceof Network network
+        ? "network " + network.name()
+        : object instanceof VersionedPayload payload ? payload.which().toString() : id.toString();
+  }
+}

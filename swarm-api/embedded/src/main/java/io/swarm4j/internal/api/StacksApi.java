@@ -1,0 +1,242 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Convergence;
+import io.swarm4j.Logs;
+import io.swarm4j.StackConvergence;
+import io.swarm4j.Stacks;
+import io.swarm4j.compose.ComposeException;
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.admission.ReferenceWarnings;
+import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Names;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.stream.LogQuery;
+import io.swarm4j.stream.LogReceiver;
+import io.swarm4j.stream.LogSource;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Stacks through the leader; each deployment is one transaction. */
+public record StacksApi(Host engine) implements Stacks {
+  private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(1);
+
+  @Override
+  public Deployment deploy(String name, Path composeFile) {
+    return deploy(composeFile, ComposeOptions.of(name));
+  }
+
+  @Override
+  public Deployment deploy(Path composeFile, ComposeOptions options) {
+    Stack stack;
+    try {
+      stack = ComposeFile.read(composeFile, options);
+    } catch (ComposeException refused) {
+      throw refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused);
+    }
+    return deploy(stack);
+  }
+
+  /** Adds what is wrong with the rest of a file, of which some is wrong in itself. */
+  private ComposeException withFaults(Stack rest, ComposeException refused) {
+    List<ServiceSpec> together = new ArrayList<>(rest.services());
+    refused.refusedServices().stream()
+        .filter(Names::isDnsLabel)
+        .forEach(name -> together.add(ServiceSpec.of(name, "refused")));
+    try {
+      engine.join(
+          engine.submit(
+              tx -> {
+                deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
+                throw refused; // nothing is to be stored
+              }));
+    } catch (ComposeException more) {
+      return more.composeFaults().equals(refused.composeFaults()) ? refused : refused.with(more);
+    } catch (InvalidSpecException more) {
+      return refused.with(more.faults());
+    } catch (SwarmException notNow) {
+      return refused; // what is known already is worth more than that
+    }
+    return refused;
+  }
+
+  private StackDeployment deployment(
+      Transaction tx, Stack stack, List<ServiceSpec> together, ImagePins pins) {
+    return new StackDeployment(
+        tx, engine.ids(), engine.admission(tx, together), engine.surroundings(), stack, pins);
+  }
+
+  @Override
+  public Deployment deploy(Stack stack, Leftovers leftovers) {
+    return engine.join(deployAsync(stack, leftovers));
+  }
+
+  @Override
+  public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
+    return ImagePins.ask(
+            engine.options().registry(),
+            stack.services(),
+            pins ->
+                engine.submit(tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
+        .thenApply(done -> withWarnings(done, stack));
+  }
+
+  private Deployment withWarnings(Deployment done, Stack stack) {
+    List<String> warnings = new ArrayList<>();
+    stack.warnings().forEach(warning -> warnings.add(warning.toString()));
+    warnings.addAll(done.warnings());
+    stack
+        .services()
+        .forEach(service -> warnings.addAll(ReferenceWarnings.of(engine.known(), service)));
+    engine.stackWarnings().put(stack.name(), List.copyOf(warnings));
+    return new Deployment(
+        done.created(), done.updated(), done.unchanged(), done.removed(), List.copyOf(warnings));
+  }
+
+  @Override
+  public void remove(String name) {
+    engine.waiting().join(removeAsync(name), REMOVAL_LIMIT.multipliedBy(2));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> removeAsync(String name) {
+    return engine
+        .submit(tx -> StackRemoval.begin(tx, name))
+        .thenCompose(
+            removal ->
+                engine
+                    .awaitAsync(
+                        view ->
+                            removal.services().stream()
+                                .noneMatch(service -> awaitsTasks(view, service)),
+                        REMOVAL_LIMIT)
+                    .thenCompose(gone -> finish(removal, gone)))
+        .thenAccept(removed -> {});
+  }
+
+  private CompletionStage<String> finish(StackRemoval removal, boolean gone) {
+    if (!gone) {
+      throw new UnavailableException(
+          "tasks of stack "
+              + removal.stack()
+              + " have not ended within "
+              + Sentences.span(REMOVAL_LIMIT)
+              + "; remove the stack again to continue");
+    }
+    engine.stackWarnings().remove(removal.stack());
+    return engine.submit(removal::finish);
+  }
+
+  /** Whether tasks are still to end; those of a lost node end when it comes back. */
+  private static boolean awaitsTasks(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .map(task -> task.nodeId() == null ? null : view.node(task.nodeId()))
+        .anyMatch(node -> node == null || node.status().state() != NodeState.DOWN);
+  }
+
+  @Override
+  public Map<String, Integer> list() {
+    return stacks(engine.view());
+  }
+
+  private static Map<String, Integer> stacks(View view) {
+    Map<String, Integer> stacks = new TreeMap<>();
+    for (Service service : view.services()) {
+      String stack = service.spec().labels().get(Stack.NAMESPACE_LABEL);
+      if (stack != null && !service.isRemoved()) {
+        stacks.merge(stack, 1, Integer::sum);
+      }
+    }
+    return stacks;
+  }
+
+  @Override
+  public Map<String, List<String>> warnings() {
+    Map<String, List<String>> warnings = new TreeMap<>(engine.stackWarnings());
+    warnings.keySet().retainAll(stacks(engine.known()).keySet());
+    warnings.values().removeIf(List::isEmpty);
+    return warnings;
+  }
+
+  @Override
+  public List<Service> services(String name) {
+    return engine.view().services().stream()
+        .filter(service -> !service.isRemoved())
+        .filter(service -> StackRemoval.owns(name, service))
+        .sorted(Comparator.comparing(Service::name))
+        .toList();
+  }
+
+  @Override
+  public List<Task> tasks(String name) {
+    return services(name).stream()
+        .flatMap(service -> engine.services().tasks(service.id().toString()).stream())
+        .toList();
+  }
+
+  @Override
+  public StackConvergence await(String name, Duration timeout) {
+    return engine.waiting().join(awaitAsync(name, timeout), timeout.plusSeconds(10));
+  }
+
+  @Override
+  public CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout) {
+    engine.requireOpen();
+    List<Service> services = services(name);
+    if (services.isEmpty()) {
+      throw NotFoundException.of("stack", name);
+    }
+    List<ServiceId> ids = services.stream().map(Service::id).toList();
+    return engine.forUsers(
+        OutcomeWait.begin(engine, ids, timeout, Tally.MOMENT)
+            .thenApply(outcomes -> named(services, outcomes)));
+  }
+
+  private static StackConvergence named(
+      List<Service> services, Map<ServiceId, Convergence> outcomes) {
+    Map<String, Convergence> byName = new LinkedHashMap<>();
+    services.forEach(
+        service -> byName.put(service.name(), Objects.requireNonNull(outcomes.get(service.id()))));
+    return new StackConvergence(byName);
+  }
+
+  @Override
+  public Logs logs(String name, LogQuery query) {
+    return engine.taskAccess().logs(source(name), query);
+  }
+
+  @Override
+  public AutoCloseable logs(String name, LogQuery query, LogReceiver receiver) {
+    return engine.taskAccess().logs(source(name), query, receiver);
+  }
+
+  private LogSource source(String name) {
+    if (services(name).isEmpty()) {
+      throw NotFoundException.of("stack", name);
+    }
+    return new LogSource.OfLabel(Stack.NAMESPACE_LABEL, name);
+  }
+}

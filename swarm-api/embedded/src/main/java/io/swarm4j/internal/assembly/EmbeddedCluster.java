@@ -1,0 +1,515 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.NodeNetwork;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.PortProblem;
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.dispatcher.LocalManagers;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Uninterruptibly;
+import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.explain.PlaneReports;
+import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.internal.network.NodeNetworks;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.FrontendPlan;
+import io.swarm4j.network.dataplane.LoopbackHome;
+import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.ServedNames;
+import io.swarm4j.network.dataplane.SharedNames;
+import io.swarm4j.network.dataplane.TrafficCounts;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.store.Actor;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running swarm: its managers, nodes and data plane, put together in order and taken apart in
+ * reverse.
+ */
+public final class EmbeddedCluster extends Host {
+  private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
+
+  /** How long tasks may take to end once they are ended by force. */
+  private static final Duration LAST_STEPS = Duration.ofSeconds(2);
+
+  /** How long a request waits for a leader, and how often it looks for one. */
+  private static final Duration LEADERLESS = Duration.ofSeconds(10);
+
+  private static final Duration LOOK = Duration.ofMillis(20);
+
+  private final EngineOptions options;
+  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final List<Member> members = new ArrayList<>();
+  private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
+  private final Discovery discovery = new Discovery(this::view, this::isHeld);
+  private final Loop agentLoop;
+  private final Loop watchLoop;
+  private final NodeNetworks nodeNetworks;
+  private volatile NetworkSurroundings surroundings = NetworkSurroundings.NONE;
+  private AddressPlan addresses = AddressPlan.none();
+  private @Nullable UserSpacePlane plane;
+  private int lastAddress;
+  private volatile boolean closed;
+
+  private EmbeddedCluster(EngineOptions options) {
+    super(options);
+    this.options = options;
+    this.agentLoop = own(options.time().newLoop("swarm-" + options.name() + "-agents"));
+    this.watchLoop = own(options.time().newLoop("swarm-" + options.name() + "-watch"));
+    this.nodeNetworks =
+        new NodeNetworks(options, watchLoop, task -> FrontendPlan.drain(view(), task));
+    own(taskAccess());
+  }
+
+  /** Starts a swarm; what was started is closed again if that fails. */
+  public static EmbeddedCluster start(EngineOptions options) {
+    ArtifactVersions.check();
+    EmbeddedCluster engine = new EmbeddedCluster(options);
+    try {
+      engine.open();
+      return engine;
+    } catch (RuntimeException failed) {
+      try {
+        engine.close();
+      } catch (RuntimeException alsoFailed) {
+        failed.addSuppressed(alsoFailed);
+      }
+      throw failed;
+    }
+  }
+
+  private <T extends AutoCloseable> T own(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  private void open() {
+    EndpointGate gate = (task, revision) -> gate().withdrawn(task, revision);
+    surroundings = NodeNetworks.surroundings(options);
+    List<? extends Log> logs = ManagerLogs.of(options);
+    boolean onLoopback =
+        options.network() && options.block() == null && !NodeNetworks.areExpected(options);
+    @Nullable LoopbackHome home =
+        onLoopback && LoopbackLease.isSupported() ? own(new LoopbackHome(options.time())) : null;
+    for (int i = 0; i < logs.size(); i++) {
+      String thread = "swarm-" + options.name() + "-manager" + (i + 1);
+      members.add(new Member(thread, options, logs.get(i), gate, home));
+    }
+    CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
+    members.forEach(member -> member.onLeading(() -> led.complete(null)));
+    members.forEach(member -> member.store.open());
+    waiting().join(led, options.startTimeout());
+    if (options.network() && options.block() != null) {
+      addresses = AddressPlan.of(options.block());
+    } else if (home != null) {
+      join(submit(NetworkLookup::ingress)); // by then it has been looked for
+      addresses = home.plan();
+    } else if (onLoopback) {
+      addresses = AddressPlan.sharingOne(join(submit(NetworkLookup::ingress)));
+      LOG.info(
+          "swarm={} 127.0.0.1 is the only loopback address here: all nodes and tasks share it",
+          options.name());
+    }
+    join(
+        submit(
+            tx -> {
+              assignRoles(tx);
+              Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
+              return addresses.bootstrap(tx, ids(), locked(fresh));
+            }));
+    if (addresses.isLeased()) {
+      surroundings = surroundings.withCarried(addresses.overlays());
+      startPlane();
+    }
+    for (NodeOptions node : options.nodes()) {
+      join(startNode(node));
+    }
+    awaitNodes();
+  }
+
+  /**
+   * Nodes of an earlier life of the swarm may have another role now; managers that are not started
+   * any more are none.
+   */
+  private void assignRoles(Transaction tx) {
+    Map<String, NodeRole> roles = new TreeMap<>();
+    options.nodes().forEach(node -> roles.put(node.name(), node.role()));
+    for (Node node : List.copyOf(tx.nodes())) {
+      NodeRole role = roles.getOrDefault(node.hostname(), NodeRole.WORKER);
+      if (role != node.role()) {
+        boolean manages = role == NodeRole.MANAGER;
+        tx.put(
+            node.withSpec(node.spec().withRole(role))
+                .withRole(role)
+                .withManager(
+                    manages ? new Node.ManagerStatus(false, true, node.status().address()) : null));
+      }
+    }
+  }
+
+  private EndpointGate gate() {
+    if (plane != null) {
+      return plane;
+    }
+    return nodeNetworks.isEmpty() ? EndpointGate.OPEN : nodeNetworks;
+  }
+
+  private void startPlane() {
+    plane =
+        own(
+            UserSpacePlane.following(
+                members.get(0).store,
+                options.name(),
+                options.time(),
+                new MachineAddresses(options.localhost(), this::isHeld, addresses.ports()),
+                discovery));
+  }
+
+  /**
+   * Whether an address leads to a task of this swarm. Without a data plane it leads nowhere, or to
+   * somebody else; in virtual time nobody calls it.
+   */
+  private boolean isHeld(Ip address) {
+    return addresses.holds(address)
+        || !nodeNetworks.isEmpty()
+        || !(options.time() instanceof RealTime);
+  }
+
+  /**
+   * Starts a node and lets it join; a node of that name that an earlier life of the swarm had keeps
+   * its identity.
+   */
+  @Override
+  public CompletionStage<NodeId> startNode(NodeOptions node) {
+    NodeNetwork network = nodeNetworks.of(node);
+    String address = network == null ? nodeAddress() : network.address();
+    return submit(tx -> identity(tx, node, address))
+        .thenApply(
+            id -> {
+              LocalNode local =
+                  new LocalNode(
+                      id, node, address, options, agentLoop, new LeaderOfThisJvm(), names());
+              localNodes.put(id, local);
+              if (network != null) {
+                network.begin(id, this::view, members.get(0).store.feed());
+              }
+              local.agent.start();
+              return id;
+            });
+  }
+
+  /** What tasks find by name, and the servers for those that are programs of their own. */
+  private NameResolver names() {
+    PortMap ports = addresses.ports();
+    if (ports != null) {
+      return new SharedNames(discovery, ports);
+    }
+    return plane == null ? discovery : new ServedNames(discovery, this::view, this::isHeld);
+  }
+
+  private NodeId identity(Transaction tx, NodeOptions node, String address) {
+    for (Node known : tx.nodes()) {
+      if (known.hostname().equals(node.name())) {
+        if (localNodes.containsKey(known.id())) {
+          throw new ConflictException(
+              "a node named "
+                  + node.name()
+                  + " is already part of this swarm; choose another name");
+        }
+        return known.id();
+      }
+    }
+    return tx.put(newNode(node, address)).id();
+  }
+
+  private Node newNode(NodeOptions node, String address) {
+    return new Node(
+        ids().node(),
+        Meta.NEW,
+        new NodeSpec(
+            null, Admission.nodeLabels(node.labels()), node.role(), Node.Availability.ACTIVE),
+        NodeDescription.UNKNOWN.withHostname(node.name()),
+        new NodeStatus(NodeState.UNKNOWN, "not seen yet", address, options.time().now()),
+        node.role(),
+        node.role() == NodeRole.MANAGER
+            ? new Node.ManagerStatus(localNodes.isEmpty(), true, address)
+            : null);
+  }
+
+  private synchronized String nodeAddress() {
+    return addresses.nodeAddress(++lastAddress);
+  }
+
+  private void awaitNodes() {
+    boolean ready =
+        await(
+            view ->
+                localNodes.keySet().stream()
+                    .allMatch(
+                        id -> {
+                          Node node = view.node(id);
+                          return node != null && node.status().state() == NodeState.READY;
+                        }),
+            options.startTimeout());
+    if (!ready) {
+      throw new UnavailableException(
+          "nodes did not become ready within "
+              + Sentences.span(options.startTimeout())
+              + ": "
+              + localNodes.keySet().stream()
+                  .map(this::whatDelays)
+                  .filter(text -> !text.isEmpty())
+                  .collect(Collectors.joining(", ")));
+    }
+  }
+
+  /** Why a node is not ready, for an error; empty if it is. */
+  private String whatDelays(NodeId id) {
+    Node node = view().node(id);
+    if (node == null) {
+      return "node " + id + " has not joined";
+    }
+    return node.status().state() == NodeState.READY
+        ? ""
+        : (node.hostname() + " " + node.trouble()).strip();
+  }
+
+  /** Hands a request to the leader; between two leaders it waits for the next one. */
+  @Override
+  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+    if (closed) {
+      return CompletableFuture.failedFuture(new UnavailableException(CLOSED));
+    }
+    if (!isBetweenLeaders()) {
+      return super.submit(request);
+    }
+    CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
+    untilClosed(led);
+    awaitLeader(led, options.time().now().plus(LEADERLESS));
+    return forUsers(led.thenCompose(Actor.keep(done -> leader().control().submit(request))));
+  }
+
+  private void awaitLeader(CompletableFuture<@Nullable Void> led, Instant deadline) {
+    if (!isBetweenLeaders() || options.time().now().isAfter(deadline)) {
+      led.complete(null);
+    } else {
+      agentLoop.schedule(LOOK, () -> awaitLeader(led, deadline));
+    }
+  }
+
+  /** Whether no manager leads, and one of several may soon. */
+  private boolean isBetweenLeaders() {
+    return members.size() > 1
+        && members.stream().noneMatch(member -> member.manager.isLeading())
+        && members.stream().anyMatch(member -> member.store.failure().isEmpty());
+  }
+
+  @Override
+  public Manager leader() {
+    for (Member member : members) {
+      if (member.manager.isLeading()) {
+        return member.manager;
+      }
+    }
+    return members.get(0).manager; // refuses by itself, with the reason, if nobody leads
+  }
+
+  /** Some node may do, and then it is a matter of placement. */
+  @Override
+  public List<Fault> unanswerable(State state, ContainerSpec spec) {
+    List<List<Fault>> byNode =
+        localNodes.values().stream()
+            .sorted(Comparator.comparing(node -> node.options.name()))
+            .map(node -> node.runtime.unanswerable(spec))
+            .toList();
+    return byNode.stream().anyMatch(List::isEmpty)
+        ? List.of()
+        : byNode.stream().findFirst().orElse(List.of());
+  }
+
+  /** The leader's state; between two leaders the newest, which has all that was confirmed. */
+  @Override
+  public View known() {
+    if (!isBetweenLeaders()) {
+      return members.isEmpty() ? View.EMPTY : super.known();
+    }
+    return members.stream()
+        .map(member -> member.store.view())
+        .max(Comparator.comparingLong(View::revision))
+        .orElse(View.EMPTY);
+  }
+
+  /** Completes once what is committed now is in force in the data plane, too. */
+  @Override
+  public CompletionStage<@Nullable Void> networkInForce() {
+    UserSpacePlane present = plane;
+    return present == null
+        ? nodeNetworks.inForce(view().revision())
+        : present.inForce(view().revision());
+  }
+
+  @Override
+  public NetworkSurroundings surroundings() {
+    return surroundings;
+  }
+
+  @Override
+  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    UserSpacePlane present = plane;
+    return present == null
+        ? nodeNetworks.diagnose(repair, view().revision())
+        : PlaneReports.diagnose(present, options.name(), repair);
+  }
+
+  @Override
+  public TrafficCounts traffic() {
+    UserSpacePlane present = plane;
+    return present == null ? TrafficCounts.NONE : present.counts();
+  }
+
+  /** Takes a node of this JVM away, as a power cut would; returns whether there was one. */
+  @Override
+  public boolean haltNode(NodeId id) {
+    LocalNode node = localNodes.remove(id);
+    if (node == null) {
+      return false;
+    }
+    node.agent.halt();
+    nodeNetworks.forget(node.options);
+    return true;
+  }
+
+  @Override
+  public Volumes volumes(NodeId id) {
+    LocalNode node = localNodes.get(id);
+    return node == null ? super.volumes(id) : node.runtime.volumes();
+  }
+
+  @Override
+  public Loop watchLoop() {
+    return watchLoop;
+  }
+
+  /** Addresses at which published ports answer, by host name. */
+  @Override
+  public Map<String, String> nodeAddresses() {
+    Map<String, String> byName = new TreeMap<>();
+    View view = view();
+    localNodes.forEach(
+        (id, node) -> {
+          if (view.node(id) != null) {
+            byName.put(node.options.name(), node.address);
+          }
+        });
+    return new LinkedHashMap<>(byName);
+  }
+
+  @Override
+  public Map<String, InetSocketAddress> nameServers() {
+    Map<String, InetSocketAddress> byName = new TreeMap<>();
+    UserSpacePlane present = plane;
+    if (present != null) {
+      View view = view();
+      present
+          .nameServers()
+          .forEach(
+              (id, address) -> {
+                Network network = view.network(id);
+                if (network != null) {
+                  byName.put(network.name(), address);
+                }
+              });
+    }
+    return byName;
+  }
+
+  @Override
+  public List<PortProblem> portProblems() {
+    return plane == null ? nodeNetworks.portProblems() : PlaneReports.problems(plane);
+  }
+
+  @Override
+  public void close(Duration limit) {
+    Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit));
+  }
+
+  /** What the managers know stays as it is while tasks end: they are to run on next time. */
+  private synchronized void end(Duration limit) {
+    if (closed) {
+      return;
+    }
+    closed = true;
+    endWaits();
+    closeQuietly(new MemberGroup(options, members));
+    CompletableFuture<?>[] ends =
+        localNodes.values().stream()
+            .map(node -> node.agent.retire(limit).toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
+    closeQuietly(() -> waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
+    localNodes.values().forEach(Host::closeQuietly);
+    localNodes.clear();
+    while (!resources.isEmpty()) {
+      closeQuietly(resources.pop());
+    }
+  }
+
+  /** Leads the nodes of this JVM to whichever manager leads now. */
+  private final class LeaderOfThisJvm implements Managers {
+    @Override
+    public Link connect(Consumer<ToNode> receiver, Runnable onClose) {
+      return new LocalManagers(leader().dispatcher()).connect(receiver, onClose);
+    }
+  }
+}

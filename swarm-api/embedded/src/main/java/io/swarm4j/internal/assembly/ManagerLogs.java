@@ -1,0 +1,78 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.ReplicatedLogs;
+import io.swarm4j.store.View;
+import io.swarm4j.store.file.DurableLog;
+import io.swarm4j.store.file.OpenOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs of a swarm's managers: in memory, in the files of a single manager, or replicated among
+ * several, each with a directory of its own.
+ */
+final class ManagerLogs {
+
+  /** How folders end that are kept, but of no effect any more. */
+  private static final String SUPERSEDED = ".superseded";
+
+  private ManagerLogs() {}
+
+  static List<? extends Log> of(EngineOptions options) {
+    return of(options, options.dataDirectory() == null ? null : replication());
+  }
+
+  private static @Nullable ReplicatedLogs replication() {
+    ClassLoader own = ManagerLogs.class.getClassLoader();
+    return ServiceLoader.load(ReplicatedLogs.class, own).findFirst().orElse(null);
+  }
+
+  /**
+   * The managers' logs.
+   *
+   * @param replication what makes logs for several managers; null where the artifact is missing, or
+   *     where nothing is kept
+   */
+  static List<? extends Log> of(EngineOptions options, @Nullable ReplicatedLogs replication) {
+    List<String> managers =
+        options.nodes().stream()
+            .filter(node -> node.role() == NodeRole.MANAGER)
+            .map(NodeOptions::name)
+            .toList();
+    Path directory = options.dataDirectory();
+    if (directory == null) {
+      return MemoryLog.group(managers.size());
+    }
+    boolean replicated =
+        replication != null
+            ? replication.isIn(directory)
+            : Files.isDirectory(directory.resolve(managers.get(0)));
+    if (managers.size() == 1 && !replicated) {
+      return List.of(new DurableLog(directory, OpenOptions.defaults(), null, options.time()));
+    }
+    if (replication == null) {
+      throw new SwarmException(
+          "managers that replicate their state in "
+              + directory
+              + " need the artifact io.swarm4j:swarm-raft; add it to the class path, or start a"
+              + " single manager with a directory of its own");
+    }
+    if (DurableLog.isIn(directory)) {
+      if (!replicated) {
+        View state = DurableLog.read(directory, options.time());
+        replication.begin(directory, managers, state, options.time());
+      }
+      DurableLog.move(directory, directory.resolve("single" + SUPERSEDED));
+    }
+    return replication.of(directory, managers, options.time());
+  }
+}

@@ -1,0 +1,64 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The managers of this JVM, which end together: one after the other, each would lead for a moment.
+ */
+record MemberGroup(EngineOptions options, List<Member> members) implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberGroup.class);
+  private static final Duration REST_LIMIT = Duration.ofSeconds(2);
+
+  @Override
+  public void close() {
+    if (options.time() instanceof VirtualTime) {
+      List<Member> reversed = new ArrayList<>(members);
+      java.util.Collections.reverse(reversed);
+      reversed.forEach(Host::closeQuietly);
+      return;
+    }
+    rest();
+    ThreadFactory threads = options.time().newThreads("swarm-" + options.name() + "-close");
+    List<Thread> closing = new ArrayList<>();
+    for (Member member : members) {
+      Thread thread = threads.newThread(() -> Host.closeQuietly(member));
+      thread.start();
+      closing.add(thread);
+    }
+    for (Thread thread : closing) {
+      join(thread);
+    }
+  }
+
+  /** Whoever leads next, while the others end, is not to write what can not be committed. */
+  private void rest() {
+    CompletableFuture<?>[] resting =
+        members.stream()
+            .map(member -> member.manager.rest().toCompletableFuture())
+            .toArray(CompletableFuture[]::new);
+    try {
+      new Waiting(options.time()).join(CompletableFuture.allOf(resting), REST_LIMIT);
+    } catch (UnavailableException undecided) {
+      LOG.debug("the swarm is closed with changes under way", undecided);
+    }
+  }
+
+  private static void join(Thread thread) {
+    try {
+      thread.join();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Ids;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** A simulated swarm for the facade to stand on. For the thread that owns the swarm. */
+public final class SimulatedHost extends Host {
+  private final SimulatedCluster cluster;
+  private final Loop watchLoop;
+  private final FailoverWatches watches = new FailoverWatches();
+
+  /** Takes over a swarm that runs. */
+  public SimulatedHost(SimulatedCluster cluster) {
+    super(
+        EngineOptions.named("simulated", cluster.time())
+            .startTimeout(Duration.ofMinutes(1))
+            .build());
+    this.cluster = cluster;
+    this.watchLoop = cluster.time().newLoop("watchers");
+    cluster.onLeader(() -> watches.follow(leader().store().feed()));
+  }
+
+  @Override
+  public Manager leader() {
+    return cluster.anyManager();
+  }
+
+  @Override
+  public Loop watchLoop() {
+    return watchLoop;
+  }
+
+  @Override
+  public Ids ids() {
+    return cluster.ids();
+  }
+
+  @Override
+  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+    return cluster.submit(request);
+  }
+
+  @Override
+  public View known() {
+    return cluster.view();
+  }
+
+  @Override
+  public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
+    return watches.add(leader().store().feed(), after, filter, watchLoop, listener);
+  }
+
+  @Override
+  public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
+    return watches.add(leader().store().feed(), after, change -> true, executor, listener);
+  }
+
+  @Override
+  public CompletionStage<NodeId> startNode(NodeOptions node) {
+    if (node.role() == NodeRole.MANAGER) {
+      return CompletableFuture.failedFuture(
+          new ConflictException(
+              "managers of a simulated swarm are there from the start; add "
+                  + node.name()
+                  + " as a worker, or start the swarm with more managers"));
+    }
+    return cluster.addWorker(node.name(), Admission.nodeLabels(node.labels()));
+  }
+
+  @Override
+  public boolean haltNode(NodeId id) {
+    String machine = cluster.machineOf(id);
+    if (machine == null) {
+      return false;
+    }
+    if (cluster.view().node(id) == null) {
+      cluster.forget(machine);
+    } else {
+      cluster.powerOff(machine, false);
+    }
+    return true;
+  }
+
+  @Override
+  public void close(Duration limit) {
+    endWaits();
+    cluster.close();
+    watchLoop.close();
+  }
+}

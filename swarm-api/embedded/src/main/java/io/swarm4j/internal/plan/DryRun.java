@@ -1,0 +1,290 @@
+package io.swarm4j.internal.plan;
+
+import io.swarm4j.Convergence;
+import io.swarm4j.LeavingTask;
+import io.swarm4j.LeavingTask.Stage;
+import io.swarm4j.MovePlan;
+import io.swarm4j.MovePlan.ServiceMoves;
+import io.swarm4j.ServicePlan;
+import io.swarm4j.ServicePlan.Action;
+import io.swarm4j.ServicePlan.Kind;
+import io.swarm4j.ServicePlan.Step;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.assembly.Components;
+import io.swarm4j.internal.assembly.Member;
+import io.swarm4j.internal.explain.Convergences;
+import io.swarm4j.internal.explain.LeavingTasks;
+import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.model.Drain;
+import io.swarm4j.model.FieldChange;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.orchestrator.ControlLoop;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.Store;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Ids;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out what a change would do by doing it: to a copy of the state, which goes on from there in
+ * virtual time with the managers' own components and {@link IdealNodes}. For one thread and one
+ * change.
+ */
+public final class DryRun implements AutoCloseable {
+  /** No roll-out that somebody waits for takes longer. */
+  private static final Duration HORIZON = Duration.ofDays(7);
+
+  /** Shorter than all that a plan waits for. */
+  private static final Duration MOMENT = Duration.ofMillis(10);
+
+  /** How long what a node's tasks leave behind may take to settle. */
+  private static final Duration AFTERMATH = Duration.ofHours(1);
+
+  private final View start;
+  private final PlacementOptions placement;
+  private final VirtualTime time;
+  private final Loop loop;
+  private final Store store;
+  private final ControlLoop control;
+  private final Map<ServiceId, Course> courses = new LinkedHashMap<>();
+  private final Instant begin;
+  private boolean begun;
+
+  /** What happens to one service. */
+  private static final class Course {
+    private final List<Step> steps = new ArrayList<>();
+    private int running;
+    private int fewestRunning;
+
+    Course(int running) {
+      this.running = running;
+      this.fewestRunning = running;
+    }
+  }
+
+  public DryRun(View start, EngineOptions options) {
+    this.start = start;
+    this.placement = options.placement();
+    time = new VirtualTime(start.revision(), options.time().now());
+    loop = time.newLoop("plan");
+    store = new Store(loop, MemoryLog.startingAt(start));
+    List<Reconciler> components =
+        new ArrayList<>(Components.of(Member.allocation(options), options.placement()));
+    components.add(new IdealNodes());
+    control = new ControlLoop(store, loop, time.newChance(), components);
+    store.onCommit(this::note);
+    store.open();
+    begin = time.now();
+  }
+
+  /** Carries a change out and waits until it is stored. */
+  private <T> T submit(Function<Transaction, T> change) {
+    return new Waiting(time)
+        .join(
+            control.submit(
+                tx -> {
+                  T stored = change.apply(tx);
+                  begun = true;
+                  return stored;
+                }));
+  }
+
+  /**
+   * Plans one change of a service.
+   *
+   * @param change stores a spec, and returns the service as stored
+   * @throws RuntimeException what the change is refused with
+   */
+  public ServicePlan plan(BiFunction<Transaction, Ids, Service> change) {
+    Service stored = submit(tx -> change.apply(tx, control.ids()));
+    time.runUntil(() -> present().judge(stored.id()) != null, HORIZON);
+    return result(stored.id());
+  }
+
+  /**
+   * Plans one change of a node.
+   *
+   * @param before the node as it is
+   * @param change stores a spec, and returns the node as stored
+   * @throws RuntimeException what the change is refused with
+   */
+  public MovePlan plan(Node before, Function<Transaction, Node> change) {
+    Node after = submit(change);
+    time.settle();
+    Drain drain = node(before.id()).drain();
+    Duration limit =
+        drain == null ? Drain.USUAL_TIMEOUT : Duration.between(time.now(), drain.until());
+    boolean inTime =
+        time.runUntil(
+            () -> isLeft(before.id()),
+            limit.compareTo(MOMENT) > 0 ? limit.minus(MOMENT) : Duration.ZERO);
+    List<LeavingTask> waiting =
+        inTime
+            ? List.of()
+            : leavingTasks().from(node(before.id())).stream()
+                .filter(task -> task.stage() != Stage.ENDING) // a drain without time ends all
+                .toList();
+    time.runUntil(() -> isLeft(before.id()), HORIZON);
+    time.runUntil(this::isSettled, AFTERMATH);
+    return new MovePlan(
+        before.id(),
+        before.meta().version(),
+        after.spec(),
+        FieldChange.between(before.spec(), after.spec()),
+        moves(),
+        waiting,
+        waiting.isEmpty() ? "" : remark(waiting.size(), drain != null, limit));
+  }
+
+  /** Without a drain each task has a time of its own, which begins when it is its turn to move. */
+  private static String remark(int tasks, boolean drained, Duration limit) {
+    return (tasks == 1 ? "one task cannot" : tasks + " tasks cannot")
+        + " leave and would be stopped after "
+        + (drained || tasks == 1 ? "" : "at least ")
+        + Sentences.span(limit);
+  }
+
+  private Node node(NodeId id) {
+    return Objects.requireNonNull(store.view().node(id), "nobody removes it");
+  }
+
+  private LeavingTasks leavingTasks() {
+    return new LeavingTasks(store.view(), placement, time.now());
+  }
+
+  private boolean isLeft(NodeId node) {
+    return !leavingTasks().isAnyOn(node(node));
+  }
+
+  private boolean isSettled() {
+    View view = store.view();
+    return courses.keySet().stream()
+        .flatMap(service -> view.tasksOf(service).stream())
+        .noneMatch(
+            task ->
+                task.isDesiredAlive()
+                    && task.state().isBefore(TaskState.RUNNING)
+                    && !(task.status().reason() instanceof Reason.NoSuitableNode));
+  }
+
+  private List<ServiceMoves> moves() {
+    List<ServiceMoves> moves = new ArrayList<>();
+    courses.forEach(
+        (id, course) -> {
+          Service service = store.view().service(id);
+          if (service != null) {
+            moves.add(
+                new ServiceMoves(
+                    service.name(),
+                    Tally.wanted(store.view(), service),
+                    course.fewestRunning,
+                    course.steps));
+          }
+        });
+    moves.sort(Comparator.comparing(ServiceMoves::service));
+    return moves;
+  }
+
+  /** What is there, as if it had been for a moment: nothing that is planned fails. */
+  private Convergences present() {
+    return new Convergences(
+        store.view(), List.of(), placement, time.now().plus(Tally.MOMENT), Duration.ZERO);
+  }
+
+  private ServicePlan result(ServiceId id) {
+    View end = store.view();
+    Convergence outcome = present().judge(id);
+    Service before = start.service(id);
+    Service after = Objects.requireNonNull(end.service(id), "nobody removes it");
+    UpdateStatus update = after.updateStatus();
+    Course course = courses.computeIfAbsent(id, this::course);
+    return new ServicePlan(
+        kind(before, after),
+        before == null ? 0 : before.meta().version(),
+        after.spec(),
+        before == null ? List.of() : FieldChange.between(before.spec(), after.spec()),
+        course.steps,
+        course.fewestRunning,
+        outcome == null ? present().timedOut(id, HORIZON) : outcome,
+        update == null || before == null ? "" : update.message());
+  }
+
+  private static Kind kind(@Nullable Service before, Service after) {
+    if (before == null) {
+      return Kind.CREATE;
+    }
+    return before.spec().equals(after.spec()) ? Kind.NOTHING : Kind.UPDATE;
+  }
+
+  private void note(Commit commit) {
+    if (!begun) {
+      return;
+    }
+    List<Course> changed = new ArrayList<>();
+    for (Change change : commit.changes()) {
+      if (change.latest() instanceof Task task) {
+        boolean runs = isRunning((Task) change.after());
+        if (runs != isRunning((Task) change.before())) {
+          Course course = courses.computeIfAbsent(task.serviceId(), this::course);
+          course.running += runs ? 1 : -1;
+          course.steps.add(step(commit, task, runs ? Action.START : Action.STOP));
+          changed.add(course);
+        }
+      }
+    }
+    changed.forEach(
+        course -> course.fewestRunning = Math.min(course.fewestRunning, course.running));
+  }
+
+  private Step step(Commit commit, Task task, Action action) {
+    NodeId node = Objects.requireNonNull(task.nodeId(), "it ran somewhere");
+    Node known = start.node(node);
+    return new Step(
+        Duration.between(begin, commit.at()),
+        action,
+        task.slot(),
+        node,
+        known == null ? "" : known.hostname());
+  }
+
+  private Course course(ServiceId service) {
+    return new Course((int) start.tasksOf(service).stream().filter(DryRun::isRunning).count());
+  }
+
+  private static boolean isRunning(@Nullable Task task) {
+    return task != null && task.state() == TaskState.RUNNING;
+  }
+
+  @Override
+  public void close() {
+    control.close();
+    store.close();
+    loop.close();
+  }
+}

@@ -1,0 +1,28 @@
+package io.swarm4j.engine.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.json.Json;
+
+/** The usual answers of the Engine API. */
+public final class Answers {
+  private Answers() {}
+
+  public static Response json(JsonNode tree) {
+    return json(200, tree);
+  }
+
+  public static Response json(int status, JsonNode tree) {
+    return Response.of(status, "application/json", Json.bytes(tree));
+  }
+
+  /** Done, nothing to say; an empty 200. */
+  public static Response done() {
+    return Response.empty(200);
+  }
+
+  /** Done, nothing to say; 204. */
+  public static Response noContent() {
+    return Response.empty(204);
+  }
+}

@@ -1,0 +1,14 @@
+package io.swarm4j.engine.internal;
+
+import io.swarm4j.internal.ArtifactVersions;
+
+/** What this engine calls itself. */
+public final class Product {
+  public static final String NAME = "Swarm4J";
+
+  /** Of the library, in numbers alone, which clients compare; 0.3.0 for folders of classes. */
+  public static final String VERSION =
+      ArtifactVersions.find("swarm-engine").map(full -> full.split("-", 2)[0]).orElse("0.3.0");
+
+  private Product() {}
+}

@@ -1,0 +1,144 @@
+package io.swarm4j.engine.internal;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.json.Digests;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.store.View;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The containers of tasks: what runs a task, by whichever runtime, under the name that the
+ * reference gives it: {@code web.4.<task id>}.
+ *
+ * @param view the state that is looked at
+ * @param self the node that is asked; its own containers come first
+ * @param index finds containers by their ids
+ * @param unreachable on a manager that knows of no leader, what it last knew of all nodes
+ */
+public record TaskContainers(
+    View view, NodeId self, PerSwarm<ContainerIndex> index, View unreachable) {
+
+  private static final NodeId NOWHERE = new NodeId(0, 0);
+
+  public static TaskContainers of(Access access) {
+    if (access.isAlone()) {
+      return new TaskContainers(View.EMPTY, NOWHERE, access.containers(), View.EMPTY);
+    }
+    Swarm swarm = access.local();
+    Node self = access.seat().self();
+    if (self == null) {
+      throw new ApiException(503, "this node is not part of a swarm");
+    }
+    Swarm whole = access.seat().swarm();
+    View unreachable = whole == null || whole.equals(swarm) ? View.EMPTY : whole.knownView();
+    return new TaskContainers(swarm.view(), self.id(), access.containers(), unreachable);
+  }
+
+  /** Whether a container is that of a task on another node. */
+  public static boolean isElsewhere(Access access, String reference) {
+    try {
+      TaskContainers containers = of(access);
+      Task task = containers.known(reference);
+      return task != null
+          && !containers.isHere(task)
+          && !access.mayMeanEngines("containers", reference);
+    } catch (SwarmException unknown) {
+      return false; // the engine may know it
+    }
+  }
+
+  /** All that this node has, or had and still remembers. */
+  public List<Task> here() {
+    return on(self);
+  }
+
+  public List<Task> on(NodeId node) {
+    return view.tasksOn(node).stream().filter(task -> task.status().container() != null).toList();
+  }
+
+  public List<Task> everywhere() {
+    return view.tasks().stream().filter(task -> task.status().container() != null).toList();
+  }
+
+  /**
+   * Finds a container by whole id, name, or unique prefix of its id: on this node, else on any.
+   *
+   * @throws ApiException 404 if there is none; 503 if it is on a node that cannot be asked now
+   */
+  public Task find(String reference) {
+    Task task = known(reference);
+    if (task == null) {
+      throw new ApiException(404, "No such container: " + reference);
+    } else if (view.task(task.id()) == null) {
+      throw new ApiException(
+          503,
+          "container "
+              + reference
+              + " cannot be reached while no manager leads the swarm; try again, or ask the node"
+              + " that runs it");
+    }
+    return task;
+  }
+
+  private @Nullable Task known(String reference) {
+    Task task = search(view, reference);
+    return task != null ? task : search(unreachable, reference);
+  }
+
+  private @Nullable Task search(View state, String reference) {
+    Task named = named(state, reference.startsWith("/") ? reference.substring(1) : reference);
+    if (named != null) {
+      return named;
+    }
+    List<Task> found =
+        reference.isEmpty() || state.tasks().isEmpty()
+            ? List.of()
+            : index.get().startingWith(reference, state);
+    for (Predicate<Task> near : List.<Predicate<Task>>of(this::isHere, task -> true)) {
+      List<Task> candidates = found.stream().filter(near).toList();
+      if (candidates.size() == 1
+          || candidates.stream().anyMatch(task -> id(task).equals(reference))) {
+        return candidates.get(0); // the one whose whole id it is comes first
+      } else if (candidates.size() > 1) {
+        throw new ApiException(
+            400, "multiple IDs found with provided prefix: " + reference + "; name more of the ID");
+      }
+    }
+    return null;
+  }
+
+  /** Names end with the id of the task, so that none has to be looked for. */
+  private static @Nullable Task named(View state, String name) {
+    try {
+      Task task = state.task(TaskId.parse(name.substring(name.lastIndexOf('.') + 1)));
+      boolean found =
+          task != null && task.status().container() != null && name(state, task).equals(name);
+      return found ? task : null;
+    } catch (InvalidSpecException noName) {
+      return null;
+    }
+  }
+
+  private boolean isHere(Task task) {
+    return self.equals(task.nodeId());
+  }
+
+  public String name(Task task) {
+    return name(view, task);
+  }
+
+  private static String name(View state, Task task) {
+    return state.nameOf(task) + "." + task.id();
+  }
+
+  public static String id(Task task) {
+    return Digests.containerId(task);
+  }
+}

@@ -1,0 +1,227 @@
+package io.swarm4j.engine.internal.attachments;
+
+import static io.swarm4j.engine.internal.attachments.ContainerAttachments.name;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.docker.KernelDocker;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.proxy.EngineListing;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.internal.routes.NetworkRoutes;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.TaskId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code docker network connect} and {@code disconnect} on a node with an engine, for containers of
+ * its clients and attachable networks of the swarm. Other networks are the engine's.
+ */
+public final class ConnectRoutes {
+  private static final Set<String> VERBS = Set.of("connect", "disconnect");
+
+  private final Access access;
+  private final LocalEngine engine;
+  private final ContainerAttachments places;
+
+  public ConnectRoutes(Access access, LocalEngine engine, ContainerAttachments places) {
+    this.access = access;
+    this.engine = engine;
+    this.places = places;
+  }
+
+  /** Whether a path below {@code /networks} is one of these. */
+  public static boolean isOne(List<String> path) {
+    return path.size() == 3 && VERBS.contains(path.get(2));
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .later("POST", "/networks/{id}/connect", this::connect)
+        .later("POST", "/networks/{id}/disconnect", this::disconnect);
+  }
+
+  private CompletionStage<Response> connect(Call call) {
+    String reference = call.variable("id");
+    if (reference.matches(GuestRoutes.OF_ENGINE)) {
+      return engine.answer(call);
+    }
+    ObjectNode container = container(call);
+    Network known = known(reference);
+    if (known != null) {
+      requireConnectable(container, known);
+    }
+    JsonNode settings = Json.object(call.request().body()).path("EndpointConfig");
+    return connect(container, reference, settings.isObject() ? settings : Json.object())
+        ? CompletableFuture.completedFuture(Answers.done())
+        : engine.answer(call);
+  }
+
+  /** Returns false if the swarm has no such network. */
+  private boolean connect(ObjectNode container, String reference, JsonNode settings) {
+    Guests.Wish wish =
+        ContainerAttachments.wish(reference, settings, container.at("/Config/Hostname").asText());
+    String image = container.at("/Config/Image").asText("none");
+    Guests.Place place =
+        places.attach(
+            new Guests.Guest(
+                name(container),
+                image,
+                List.of(wish),
+                ContainerAttachments.ownNameServers(container)));
+    ServiceId service = place.service();
+    if (service == null) {
+      return false;
+    }
+    try {
+      Network network = place.networks().get(0);
+      requireConnectable(container, network); // a worker may not have known of it
+      places.identify(service, container);
+      TaskId task = places.awaitAddresses(service).id();
+      requireDone(
+          places.run(task, Json.bytes(settings), Guests.CONNECT, container.path("Id").asText()),
+          network);
+      return true;
+    } catch (RuntimeException failed) {
+      access.seat().detach(service);
+      throw failed;
+    }
+  }
+
+  private static void requireConnectable(ObjectNode container, Network network) {
+    if (isTask(container)) {
+      throw new ApiException(
+          403,
+          "container "
+              + name(container)
+              + " runs a task, whose networks are those of its service: docker service update --network-add "
+              + network.name());
+    } else if (!place(container, network).isMissingNode()) {
+      throw new ApiException(
+          403,
+          "endpoint with name " + name(container) + " already exists in network " + network.name());
+    }
+  }
+
+  private CompletionStage<Response> disconnect(Call call) {
+    Network network = known(call.variable("id"));
+    if (network == null) {
+      return engine.answer(call);
+    } else if (!NetworkRoutes.leavesByItself(call, access)) {
+      disconnect(container(call), network);
+    }
+    return CompletableFuture.completedFuture(Answers.done());
+  }
+
+  private void disconnect(ObjectNode container, Network network) {
+    JsonNode place = place(container, network);
+    String subject = "container " + name(container);
+    if (!addedFor(place).isEmpty()) {
+      release(addedFor(place), network);
+    } else if (isTask(container)) {
+      throw new ApiException(
+          501,
+          subject
+              + " runs a task, whose networks are those of its service: docker service update --network-rm "
+              + network.name());
+    } else if (place.isMissingNode()) {
+      throw new ApiException(500, subject + " is not connected to network " + network.name());
+    } else if (container.at("/State/Running").asBoolean()) {
+      throw new ApiException(
+          409,
+          subject
+              + " was created on network "
+              + network.name()
+              + ", and asks for all names there: stop it first, or create it anew");
+    } else {
+      leaveFirstNetworks(container, network);
+    }
+  }
+
+  /** One task holds all networks that a container was created on: the others are added again. */
+  private void leaveFirstNetworks(ObjectNode container, Network network) {
+    Map<Network, JsonNode> others = new LinkedHashMap<>();
+    for (Network each : access.seat().networks()) {
+      JsonNode place = place(container, each);
+      if (!each.id().equals(network.id()) && place.isObject() && addedFor(place).isEmpty()) {
+        others.put(each, place);
+      }
+    }
+    if (!others.isEmpty() && access.seat().isLeaderless()) {
+      throw new ApiException(
+          503,
+          "container "
+              + name(container)
+              + " would lose its other networks while no manager leads the swarm; try again");
+    }
+    release(container.at("/Config/Labels").path(GuestServices.LABEL).asText(), network);
+    container.withObject("/NetworkSettings/Networks").removeAll();
+    others.forEach((other, settings) -> connect(container, other.id().toString(), settings));
+  }
+
+  private void release(String task, Network network) {
+    TaskId id = TaskId.parse(task);
+    requireDone(places.run(id, new byte[0], Guests.DISCONNECT), network);
+    places.awaitRelease(id);
+  }
+
+  /** The task by which a place was added to its container; empty if that was created with it. */
+  private static String addedFor(JsonNode place) {
+    return place.path("DriverOpts").path(GuestServices.LABEL).asText();
+  }
+
+  /** The overlay that a client means, as far as this node knows. */
+  private @Nullable Network known(String reference) {
+    Network network = NetworkRoutes.knownHere(access.seat(), reference);
+    return network != null && network.spec().driver().equals("overlay") ? network : null;
+  }
+
+  private ObjectNode container(Call call) {
+    String reference = call.body().text("Container", "");
+    if (!reference.matches("/?[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
+      throw new ApiException(
+          400, "Container is '" + reference + "'; give the name or id of a container of this node");
+    }
+    ObjectNode found =
+        engine
+            .read("/containers/" + reference.replace("/", "") + "/json")
+            .toCompletableFuture()
+            .join();
+    ContainerAttachments.dropNameServerOfNode(found, found.at("/Config/Labels"));
+    return found;
+  }
+
+  private static JsonNode place(ObjectNode container, Network network) {
+    return container.at("/NetworkSettings/Networks").path(KernelDocker.engineNetwork(network.id()));
+  }
+
+  private static boolean isTask(ObjectNode container) {
+    JsonNode task = container.at("/Config/Labels").path(EngineListing.TASK_LABEL);
+    return task.isTextual() && name(container).endsWith("." + task.asText()); // else a copy of one
+  }
+
+  private static void requireDone(byte[] told, Network network) {
+    ObjectNode answer = Json.object(told);
+    int status = answer.path("status").asInt();
+    if (status != 200) {
+      String message = answer.path("message").asText();
+      throw new ApiException(
+          status, message.replace(KernelDocker.engineNetwork(network.id()), network.name()));
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.swarm4j.engine.internal.attachments;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.PerSwarm;
+import io.swarm4j.engine.internal.routes.ExecRoutes;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets and uses the tasks that stand for the containers of a node's clients; see {@link Guests}.
+ */
+public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration RELEASE = Duration.ofSeconds(5);
+
+  /** On a node that reaches no leader, a name can only be that of a network of the engine. */
+  Guests.Place attach(Guests.Guest guest) {
+    if (!access.isCutOff()) {
+      access.member();
+    }
+    try {
+      return access.seat().attach(guest);
+    } catch (UnavailableException unreached) {
+      if (access.isCutOff() || access.seat().isLeaderless()) {
+        return new Guests.Place(null, List.of());
+      }
+      throw unreached;
+    }
+  }
+
+  /** What a client asks of a place on a network. */
+  static Guests.Wish wish(String network, JsonNode endpoint, String hostname) {
+    List<String> aliases = new ArrayList<>(List.of(hostname));
+    endpoint.path("Aliases").forEach(alias -> aliases.add(alias.asText()));
+    return new Guests.Wish(network, address(endpoint.path("IPAMConfig")), aliases);
+  }
+
+  private static @Nullable Ip address(JsonNode wanted) {
+    String text = wanted.path("IPv4Address").asText("");
+    return text.isEmpty() ? null : Ip.parse(text);
+  }
+
+  /** Waits for the task that stands for the container. */
+  Task awaitAddresses(ServiceId service) {
+    sweep.get(); // from now on
+    Swarm swarm = access.local();
+    swarm.await(view -> decided(view, service) != null, PATIENCE);
+    Task task = decided(swarm.view(), service);
+    if (task == null || task.state() != TaskState.RUNNING) {
+      throw new SwarmException(
+          "the container gets no address on its networks: "
+              + (task == null ? late(swarm.view(), service) : task.status().err()));
+    }
+    return task;
+  }
+
+  private static String late(View view, ServiceId service) {
+    String why =
+        view.tasksOf(service).stream().map(task -> task.status().err()).findFirst().orElse("");
+    return "the swarm did not place it within "
+        + PATIENCE.toSeconds()
+        + " s"
+        + (why.isEmpty() ? "" : ": " + why);
+  }
+
+  private static @Nullable Task decided(View view, ServiceId service) {
+    return view.tasksOf(service).stream()
+        .filter(task -> task.state() == TaskState.RUNNING || task.state().isTerminal())
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Tells the swarm what a container is called, as its engine describes it. */
+  void identify(ServiceId service, ObjectNode container) {
+    access
+        .seat()
+        .identify(new Guests.Identity(service, container.path("Id").asText(), name(container)));
+  }
+
+  /** The same for all places that a container has. */
+  void identify(ObjectNode container) {
+    View view = access.local().knownView();
+    for (JsonNode id :
+        container.findValues(GuestServices.LABEL)) { // a label, and options of places
+      Task task = view.task(TaskId.parse(id.asText()));
+      if (task != null) {
+        identify(task.serviceId(), container);
+      }
+    }
+  }
+
+  /** The name servers in the description of a container, or in the request for one. */
+  static List<String> ownNameServers(ObjectNode container) {
+    List<String> servers = new ArrayList<>();
+    container.at("/HostConfig/Dns").forEach(server -> servers.add(server.asText()));
+    return servers;
+  }
+
+  /** Leaves in the same only the name servers that its client has named. */
+  public static void dropNameServerOfNode(ObjectNode container, JsonNode labels) {
+    if (container.at("/HostConfig/Dns") instanceof ArrayNode servers
+        && servers.path(0).isTextual()
+        && servers.path(0).equals(labels.path(GuestServices.SERVER_LABEL))) {
+      servers.remove(0);
+    }
+  }
+
+  static String name(ObjectNode container) {
+    return container.path("Name").asText().replaceFirst("^/", "");
+  }
+
+  /** Has the node's runtime carry out a command for a task; what that has written. */
+  byte[] run(TaskId task, byte[] input, String... command) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    access
+        .local()
+        .tasks()
+        .exec(
+            task.toString(),
+            ExecSpec.builder()
+                .command(List.of(command))
+                .stdin(true)
+                .actor(ExecRoutes.ACTOR)
+                .build(),
+            new ExecStreams(new ByteArrayInputStream(input), out, OutputStream.nullOutputStream()))
+        .exit()
+        .toCompletableFuture()
+        .join();
+    return out.toByteArray();
+  }
+
+  /** Waits until the addresses of a task that has ended are free, if a manager can free them. */
+  void awaitRelease(TaskId task) {
+    sweep.get();
+    if (!access.seat().isLeaderless()) {
+      access.local().await(view -> view.task(task) == null, RELEASE);
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.swarm4j.engine.internal.attachments;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.network.NetworkLookup;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * {@code POST /containers/create} on a node with an engine: a container that is to be on attachable
+ * networks of the swarm gets its addresses there, all others are the engine's alone. Also renames.
+ */
+public final class GuestRoutes {
+  public static final List<String> CREATE = List.of("containers", "create");
+
+  static final String OF_ENGINE = "|default|bridge|host|none|container:.*";
+
+  private final Access access;
+  private final LocalEngine engine;
+  private final ContainerAttachments places;
+
+  public GuestRoutes(Access access, LocalEngine engine, ContainerAttachments places) {
+    this.places = places;
+    this.access = access;
+    this.engine = engine;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .later("POST", "/containers/create", this::create)
+        .later("POST", "/containers/{id}/rename", this::rename);
+  }
+
+  /** Whether a path is that for the renaming of a container. */
+  public static boolean isRename(List<String> path) {
+    return path.size() == 3 && path.get(0).equals("containers") && path.get(2).equals("rename");
+  }
+
+  /** The swarm's names follow. */
+  private CompletionStage<Response> rename(Call call) {
+    return engine
+        .answer(call)
+        .thenCompose(
+            answer ->
+                answer.status() != 204
+                    ? CompletableFuture.completedFuture(answer)
+                    : engine
+                        .read(
+                            "/containers/"
+                                + call.query().get("name", "").replaceFirst("^/", "")
+                                + "/json")
+                        .thenAccept(places::identify)
+                        .handle((told, removedMeanwhile) -> answer));
+  }
+
+  private CompletionStage<Response> create(Call call) {
+    ObjectNode body = Json.object(call.request().body());
+    List<Guests.Wish> wishes = wishes(body);
+    if (wishes.isEmpty()) {
+      return engine.answer(call); // also while the swarm cannot be asked
+    }
+    ContainerAttachments.dropNameServerOfNode(
+        body, body.path("Labels")); // if it was copied from another
+    NodeSeat seat = access.seat();
+    Guests.Place place =
+        places.attach(
+            new Guests.Guest(
+                call.query().get("name", ""),
+                body.path("Image").asText("none"),
+                wishes,
+                ContainerAttachments.ownNameServers(body)));
+    ServiceId service = place.service();
+    if (service == null) {
+      return engine.answer(call);
+    }
+    CompletionStage<Response> answer;
+    try {
+      nameById(body, place.networks());
+      byte[] known = places.run(places.awaitAddresses(service).id(), Json.bytes(body), "create");
+      if (call.version().isAtLeast(1, 44) && engine.newestHeard().isAtLeast(1, 44)) {
+        known = withLinkAddressOnce(known);
+      }
+      answer = engine.answer(new Call(with(call.request(), known), call.version(), Map.of()));
+    } catch (RuntimeException failed) {
+      seat.detach(service);
+      throw failed;
+    }
+    return answer.whenComplete(
+        (made, failure) -> {
+          if (failure != null || made.status() != 201) {
+            seat.detach(service);
+          } else if (made instanceof Response.Whole whole) {
+            String id = Json.object(whole.body()).path("Id").asText();
+            engine
+                .read("/containers/" + id + "/json")
+                .thenAccept(container -> places.identify(service, container));
+          }
+        });
+  }
+
+  /** Where each network has a link-layer address, an engine warns of one for the container. */
+  private static byte[] withLinkAddressOnce(byte[] request) {
+    ObjectNode body = Json.object(request);
+    if (body.path("NetworkingConfig").findValues("MacAddress").contains(body.path("MacAddress"))) {
+      body.remove("MacAddress");
+    }
+    return Json.bytes(body);
+  }
+
+  /** The networks that a request names beside those that every engine has. */
+  private static List<Guests.Wish> wishes(ObjectNode body) {
+    JsonNode endpoints = body.at("/NetworkingConfig/EndpointsConfig");
+    Set<String> names = new LinkedHashSet<>();
+    names.add(body.at("/HostConfig/NetworkMode").asText());
+    endpoints.fieldNames().forEachRemaining(names::add);
+    names.removeIf(name -> name.matches(OF_ENGINE));
+    String hostname = body.path("Hostname").asText("");
+    return names.stream()
+        .map(name -> ContainerAttachments.wish(name, endpoints.path(name), hostname))
+        .toList();
+  }
+
+  /** Names the swarm's networks by their ids. */
+  private static void nameById(ObjectNode body, List<Network> networks) {
+    for (Network network : networks) {
+      if (body.path("HostConfig") instanceof ObjectNode host
+          && NetworkLookup.isMeant(network, host.path("NetworkMode").asText())) {
+        host.put("NetworkMode", network.id().toString());
+      }
+      if (body.at("/NetworkingConfig/EndpointsConfig") instanceof ObjectNode endpoints) {
+        List<String> names = new ArrayList<>();
+        endpoints.fieldNames().forEachRemaining(names::add);
+        for (String name : names) {
+          if (NetworkLookup.isMeant(network, name)) {
+            endpoints.set(network.id().toString(), endpoints.remove(name));
+          }
+        }
+      }
+    }
+  }
+
+  private static Request with(Request request, byte[] body) {
+    return new Request(
+        request.method(),
+        request.segments(),
+        request.isFolder(),
+        request.query(),
+        request.headers(),
+        body);
+  }
+}

@@ -1,0 +1,63 @@
+package io.swarm4j.engine.internal.attachments;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Removes what stood in the swarm for containers of an engine that are gone. Thread-safe. */
+public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
+  private final Swarm swarm;
+  private final Consumer<ServiceId> remover;
+  private AutoCloseable watch = () -> {};
+
+  /**
+   * Begins with those that are gone by now.
+   *
+   * @param remover removes the service that stood for a container
+   */
+  public GuestSweep(Swarm swarm, Consumer<ServiceId> remover) {
+    this.swarm = swarm;
+    this.remover = remover;
+    follow();
+  }
+
+  private synchronized void follow() {
+    View view = swarm.knownView();
+    view.tasks().forEach(task -> sweep(task, view));
+    watch = swarm.watch(view.revision(), change -> change.after() instanceof Task, this);
+  }
+
+  private void sweep(Task task, View view) {
+    Service service = task.state().isTerminal() ? view.service(task.serviceId()) : null;
+    if (service != null && !service.isRemoved() && GuestServices.isGuest(service.spec())) {
+      remover.accept(service.id());
+    }
+  }
+
+  @Override
+  public void changed(Commit commit, List<Change> changes) {
+    for (Change change : changes) {
+      if (change.after() instanceof Task task) {
+        sweep(task, commit.after());
+      }
+    }
+  }
+
+  @Override
+  public void lost(long since) {
+    follow();
+  }
+
+  @Override
+  public synchronized void close() throws Exception {
+    watch.close();
+  }
+}

@@ -1,0 +1,48 @@
+package io.swarm4j.engine.internal.proxy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.engine.json.Json;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The containers of the node's engine where a client asks whether they are tasks: to the engine
+ * itself none of them is, and the labels that they carry tell.
+ */
+public final class EngineListing {
+  public static final String IS_TASK = "is-task";
+
+  public static final String TASK_LABEL = "com.docker.swarm.task.id";
+
+  private EngineListing() {}
+
+  public static CompletionStage<ArrayNode> list(LocalEngine engine, Call call, boolean tasks) {
+    long limit = call.count("limit");
+    return engine
+        .list(new Call(withoutIsTask(call.request(), limit), call.version(), call.variables()))
+        .thenApply(
+            all -> {
+              ArrayNode found = Json.array();
+              for (JsonNode container : all) {
+                boolean isTask = container.path("Labels").has(TASK_LABEL);
+                if (isTask == tasks && (limit <= 0 || found.size() < limit)) {
+                  found.add(container);
+                }
+              }
+              return found;
+            });
+  }
+
+  /** A limit counts what is left: it is for us, and means all but for it. */
+  private static Request withoutIsTask(Request request, long limit) {
+    Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
+    filters.remove(IS_TASK);
+    Request rest = request.withParameter("filters", FilterJson.write(filters));
+    return limit > 0 ? rest.withParameter("limit", null).withParameter("all", "1") : rest;
+  }
+}

@@ -1,0 +1,158 @@
+package io.swarm4j.engine.internal.proxy;
+
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Outlet;
+import io.swarm4j.engine.http.Peer;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiVersion;
+import io.swarm4j.engine.internal.OriginGuard;
+import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.engine.internal.attachments.ConnectRoutes;
+import io.swarm4j.engine.internal.attachments.GuestRoutes;
+import io.swarm4j.engine.internal.routes.ExecSessions;
+import io.swarm4j.engine.internal.routes.NetworkRoutes;
+import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.model.BuiltInNetworks;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.SwarmException;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which requests the node's own engine answers: all but those about the swarm, and about containers
+ * of its other nodes.
+ */
+public final class EngineOutlet implements Outlet {
+  /** What a member tells of both. */
+  private static final Set<String> JOINED = Set.of("events", "networks");
+
+  private static final List<String> CONTAINERS = List.of("containers", "json");
+
+  /** What follows {@code /containers} and is no container. */
+  private static final Set<String> ALL = Set.of("create", "prune");
+
+  /** What is answered here in any case. */
+  private static final Set<String> OWN =
+      Set.of(
+          "_ping",
+          "version",
+          "info",
+          "swarm",
+          "nodes",
+          "services",
+          "tasks",
+          "secrets",
+          "configs",
+          "dashboard",
+          "swarm4j",
+          "metrics",
+          "healthz",
+          "readyz");
+
+  private final Access access;
+  private final LocalEngine engine;
+  private final OriginGuard doorkeeper;
+  private final ExecSessions sessions;
+
+  public EngineOutlet(
+      Access access, LocalEngine engine, OriginGuard doorkeeper, ExecSessions sessions) {
+    this.access = access;
+    this.engine = engine;
+    this.doorkeeper = doorkeeper;
+    this.sessions = sessions;
+  }
+
+  @Override
+  public @Nullable Peer of(Request head) {
+    try {
+      doorkeeper.check(head);
+      Request plain = ApiVersion.of(head) == null ? head : head.withoutFirstSegment();
+      return plain.segments().isEmpty() || isOurs(plain) ? null : engine.peer();
+    } catch (SwarmException refused) {
+      return null; // which is told on the usual way
+    }
+  }
+
+  @Override
+  public String target(String asked) {
+    return engine.target(asked);
+  }
+
+  private boolean isOurs(Request request) {
+    List<String> path = request.segments();
+    String first = path.get(0);
+    if (OWN.contains(first) || (path.equals(CONTAINERS) && asksForOthers(request))) {
+      return true;
+    } else if (tellsNetworks(path, request) && NetworkNames.of(access).areNeeded()) {
+      return true;
+    } else if (access.seat().swarm() == null) {
+      return isOfWorker(path, request);
+    } else if (path.size() == 1) {
+      return JOINED.contains(first);
+    }
+    return switch (first) {
+      case "networks" -> NetworkRoutes.isOfSwarm(request) && isOurNetwork(request, path.get(1));
+      case "exec" -> sessions.knows(path.get(1));
+      case "containers" ->
+          path.equals(GuestRoutes.CREATE)
+              || GuestRoutes.isRename(path)
+              || (!path.equals(CONTAINERS)
+                  && !ALL.contains(path.get(1))
+                  && TaskContainers.isElsewhere(access, path.get(1)));
+      default -> false;
+    };
+  }
+
+  /** Whether a request is about networks of the swarm, as far as a worker has to do with them. */
+  private boolean isOfWorker(List<String> path, Request request) {
+    if (access.seat().standing() != NodeSeat.Standing.ACTIVE) {
+      return false;
+    }
+    return path.equals(GuestRoutes.CREATE)
+        || GuestRoutes.isRename(path)
+        || path.equals(List.of("networks", "prune"))
+        || (path.get(0).equals("networks") && ConnectRoutes.isOne(path))
+        || (path.get(0).equals("networks")
+            && request.method().equals("GET")
+            && (path.size() == 1
+                || (NetworkRoutes.isOfSwarm(request)
+                    && NetworkRoutes.knownHere(access.seat(), path.get(1)) != null)));
+  }
+
+  private boolean isOurNetwork(Request request, String reference) {
+    if (Set.of("create", "prune").contains(reference)) {
+      return true; // the one depends on the driver, the other concerns both
+    }
+    if (access.seat().isLeaderless()) {
+      return NetworkRoutes.knownHere(access.seat(), reference) != null;
+    }
+    try {
+      Network found = access.member().networks().get(reference);
+      if (!found.name().equals(reference) && access.mayMeanEngines("networks", reference)) {
+        return false;
+      }
+      // An engine has its own built-in ones, but services are meant to use those of the swarm.
+      return !BuiltInNetworks.all().contains(found) || !request.query().get("scope", "").isEmpty();
+    } catch (SwarmException unknown) {
+      return false;
+    }
+  }
+
+  /** Whether a list of containers is to tell of nodes or tasks, which no engine knows of. */
+  private static boolean asksForOthers(Request request) {
+    Set<String> filters = FilterJson.read(request.query().get("filters", "")).keySet();
+    return filters.contains("node")
+        || filters.contains("scope")
+        || filters.contains(EngineListing.IS_TASK);
+  }
+
+  /** Whether the answer names the networks of containers. */
+  private static boolean tellsNetworks(List<String> path, Request request) {
+    return request.method().equals("GET")
+        && path.get(0).equals("containers")
+        && path.get(path.size() - 1).equals("json")
+        && path.size() <= 3;
+  }
+}

@@ -1,0 +1,61 @@
+package io.swarm4j.engine.internal.routes;
+
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.ApiException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Says what to do instead where a client asks for what only a container engine does. */
+public final class EngineOnly {
+  private static final String IMAGES =
+      "nodes get the images of services by themselves: docker service create";
+
+  /** By the first part of the path. */
+  private static final Map<String, String> REMEDIES =
+      Map.ofEntries(
+          Map.entry(
+              "containers",
+              "for the containers of tasks each node serves ps, inspect, logs, top, exec, attach, stop,"
+                  + " kill, restart, wait and rm"),
+          Map.entry("images", IMAGES),
+          Map.entry("build", IMAGES),
+          Map.entry("session", IMAGES),
+          Map.entry("grpc", IMAGES),
+          Map.entry("commit", IMAGES),
+          Map.entry(
+              "volumes",
+              "volumes are made where the tasks of a service run: docker service create --mount"),
+          Map.entry(
+              "networks", "services join networks: docker service update --network-add NETWORK"),
+          Map.entry("plugins", "install plugins on the engines of the nodes that have one"));
+
+  private static final Set<String> NEW = Set.of("create", "start");
+
+  private EngineOnly() {}
+
+  /**
+   * Why nobody answers a request.
+   *
+   * @param hasEngine whether the node has an engine, so that the request is about a container of
+   *     another node
+   * @return null if it is none for an engine either
+   */
+  public static @Nullable ApiException refusal(Request request, boolean hasEngine) {
+    List<String> path = request.segments();
+    String remedy = path.isEmpty() ? null : REMEDIES.get(path.get(0));
+    if (remedy == null) {
+      return null;
+    } else if (path.get(0).equals("containers") && NEW.contains(path.get(path.size() - 1))) {
+      remedy = "run it as a service of the swarm: docker service create";
+    }
+    String why =
+        hasEngine
+            ? "only the Docker Engine of the container's own node does that"
+            : "this node has no Docker Engine";
+    // Of what no engine is there for nothing can be found: who looks for a name goes on elsewhere.
+    boolean looksForOne = request.method().equals("GET") && path.size() > 1;
+    return new ApiException(looksForOne ? 404 : 501, why + "; " + remedy);
+  }
+}

@@ -1,0 +1,155 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.ImageResolver.ResolvedImage;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.engine.json.Digests;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.model.Task;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+
+/** Images and disk space, as far as tasks show them: other runtimes have no such stores. */
+public final class ImageRoutes {
+  private final Access access;
+  private final VolumeRoutes volumes;
+
+  public ImageRoutes(Access access, VolumeRoutes volumes) {
+    this.access = access;
+    this.volumes = volumes;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/images/json", this::list)
+        .get("/images/{name...}/json", this::inspect)
+        .later("GET", "/distribution/{name...}/json", this::distribution)
+        .later("GET", "/system/df", this::diskUse)
+        .post("/containers/prune", call -> nothingPruned("ContainersDeleted"))
+        .post("/images/prune", call -> nothingPruned("ImagesDeleted"))
+        .post("/build/prune", call -> nothingPruned("CachesDeleted"));
+  }
+
+  private Response list(Call call) {
+    Filters filters = call.filters("reference");
+    List<ObjectNode> found =
+        images().values().stream()
+            .filter(image -> filters.any("reference", wanted -> isNamed(image, wanted)))
+            .toList();
+    return Answers.json(Json.list(found, image -> image));
+  }
+
+  private static boolean isNamed(ObjectNode image, String wanted) {
+    String tag = image.get("RepoTags").get(0).textValue();
+    return tag.equals(wanted) || tag.substring(0, tag.lastIndexOf(':')).equals(wanted);
+  }
+
+  /** The images that this node's tasks run or ran, by reference. */
+  private Map<String, ObjectNode> images() {
+    TaskContainers containers = TaskContainers.of(access);
+    Map<String, ObjectNode> images = new TreeMap<>();
+    Map<String, Integer> uses = new TreeMap<>();
+    for (Task task : containers.here()) {
+      String reference = containers.view().specOf(task).task().container().image();
+      uses.merge(reference, 1, Integer::sum);
+      images.computeIfAbsent(
+          reference,
+          each -> {
+            ObjectNode node = Json.object().put("Id", Digests.imageId(each)).put("ParentId", "");
+            node.putArray("RepoTags").add(tag(each));
+            node.putArray("RepoDigests");
+            return node.put("Created", task.meta().createdAt().getEpochSecond())
+                .put("Size", 0)
+                .put("SharedSize", -1)
+                .putNull("Labels");
+          });
+    }
+    images.forEach((reference, node) -> node.put("Containers", uses.get(reference)));
+    return images;
+  }
+
+  /** As Docker has it: what was pulled by digest has no tag. */
+  private static String tag(String reference) {
+    if (reference.contains("@")) {
+      return "<none>:<none>";
+    }
+    boolean tagged = reference.lastIndexOf(':') > reference.lastIndexOf('/');
+    return tagged ? reference : reference + ":latest";
+  }
+
+  private Response inspect(Call call) {
+    String name = call.variable("name");
+    String tag = name.contains("@") ? name : tag(name);
+    for (Map.Entry<String, ObjectNode> each : images().entrySet()) {
+      ObjectNode image = each.getValue();
+      String id = image.get("Id").textValue();
+      if (each.getKey().equals(name)
+          || image.get("RepoTags").get(0).textValue().equals(tag)
+          || id.equals(name)
+          || (name.length() >= 4 && id.startsWith("sha256:" + name))) {
+        Instant created = Instant.ofEpochSecond(image.get("Created").longValue());
+        return Answers.json(image.put("Created", Json.time(created)));
+      }
+    }
+    throw new ApiException(404, "No such image: " + name);
+  }
+
+  /** What a registry has; clients write its digest into the specs that they send. */
+  private CompletionStage<Response> distribution(Call call) {
+    String name = call.variable("name");
+    return access
+        .swarm()
+        .imageResolver()
+        .resolve(name, call.request().header("X-Registry-Auth"))
+        .thenApply(found -> found.orElseThrow(() -> unasked(name)))
+        .thenApply(ImageRoutes::distribution);
+  }
+
+  private static ApiException unasked(String name) {
+    return new ApiException(
+        404,
+        "no registry is asked for " + name + ": each node takes the image from its own runtime");
+  }
+
+  private static Response distribution(ResolvedImage image) {
+    ObjectNode node = Json.object();
+    node.putObject("Descriptor")
+        .put("mediaType", image.mediaType())
+        .put("digest", image.digest())
+        .put("size", image.size());
+    ArrayNode platforms = node.putArray("Platforms");
+    image
+        .platforms()
+        .forEach(
+            each ->
+                platforms
+                    .addObject()
+                    .put("architecture", each.architecture())
+                    .put("os", each.os()));
+    return Answers.json(node);
+  }
+
+  /** Without an engine there is nothing that its tasks do not need. */
+  private static Response nothingPruned(String what) {
+    return Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));
+  }
+
+  private CompletionStage<Response> diskUse(Call call) {
+    ObjectNode node = Json.object().put("LayersSize", 0);
+    node.set("Images", Json.list(images().values(), image -> image));
+    node.putArray("Containers");
+    node.putArray("BuildCache");
+    return volumes.withUses().thenApply(found -> Answers.json(node.set("Volumes", found)));
+  }
+}

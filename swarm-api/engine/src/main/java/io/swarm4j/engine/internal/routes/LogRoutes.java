@@ -1,0 +1,132 @@
+package io.swarm4j.engine.internal.routes;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Task;
+import io.swarm4j.stream.LogQuery;
+import io.swarm4j.stream.LogQueryBuilder;
+import java.util.Map;
+import java.util.function.Function;
+
+/** {@code /services/{id}/logs}, {@code /tasks/{id}/logs} and {@code /containers/{id}/logs}. */
+public final class LogRoutes {
+  private static final String MULTIPLEXED = "application/vnd.docker.multiplexed-stream";
+  private static final String RAW = "application/vnd.docker.raw-stream";
+
+  private final Access access;
+
+  public LogRoutes(Access access) {
+    this.access = access;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/services/{id}/logs", this::ofService)
+        .get("/tasks/{id}/logs", this::ofTask)
+        .get("/containers/{id}/logs", this::ofContainer);
+  }
+
+  private Response ofService(Call call) {
+    Swarm swarm = access.swarm();
+    Service service = swarm.services().get(call.variable("id"));
+    String id = service.id().toString();
+    requireTail(call);
+    LogQuery query = query(call);
+    LogFormat format = format(call, service.spec().task().container().tty());
+    return stream(
+        call,
+        format,
+        sink ->
+            swarm
+                .services()
+                .logs(id, query, new LogSender(sink, format, service.id(), swarm.time())));
+  }
+
+  private Response ofTask(Call call) {
+    Swarm swarm = access.swarm();
+    Task task = swarm.tasks().get(call.variable("id"));
+    requireTail(call);
+    return ofTask(call, swarm, task);
+  }
+
+  /** Only of containers Docker sends everything if it does not understand how much is wanted. */
+  private static void requireTail(Call call) {
+    if (!call.query().get("tail", "all").matches("|all|\\d{1,9}")) {
+      throw new ApiException(400, "tail value must be a positive integer or \"all\"");
+    }
+  }
+
+  private Response ofContainer(Call call) {
+    Swarm swarm = access.local();
+    return ofTask(call, swarm, TaskContainers.of(access).find(call.variable("id")));
+  }
+
+  private Response ofTask(Call call, Swarm swarm, Task task) {
+    LogQuery query = query(call);
+    LogFormat format = format(call, swarm.view().specOf(task).task().container().tty());
+    return stream(
+        call,
+        format,
+        sink ->
+            swarm
+                .tasks()
+                .logs(
+                    task.id().toString(),
+                    query,
+                    new LogSender(sink, format, task.serviceId(), swarm.time())));
+  }
+
+  private static LogQuery query(Call call) {
+    boolean stdout = call.query().flag("stdout");
+    boolean stderr = call.query().flag("stderr");
+    if (!stdout && !stderr) {
+      throw new ApiException(400, "Bad parameters: you must choose at least one stream");
+    }
+    LogQueryBuilder query =
+        LogQuery.builder().follow(call.query().flag("follow")).stdout(stdout).stderr(stderr);
+    var since = Timestamps.parse(call.query().get("since"), "since");
+    if (since != null) {
+      query.since(since);
+    }
+    var until = Timestamps.parse(call.query().get("until"), "until");
+    if (until != null) {
+      query.until(until);
+    }
+    String tail = call.query().get("tail", "all");
+    if (!tail.equals("all") && tail.matches("\\d{1,9}")) {
+      query.tail(Integer.parseInt(tail));
+    }
+    return query.build();
+  }
+
+  private static LogFormat format(Call call, boolean tty) {
+    return new LogFormat(!tty, call.query().flag("timestamps"), call.query().flag("details"));
+  }
+
+  private static Response stream(
+      Call call, LogFormat format, Function<Sink, AutoCloseable> reading) {
+    boolean named = call.version().isAtLeast(1, 42);
+    return new Response.Streamed(
+        200,
+        Map.of("Content-Type", format.frames() && named ? MULTIPLEXED : RAW),
+        sink -> {
+          AutoCloseable open = reading.apply(sink);
+          sink.whenEnded(() -> closeQuietly(open));
+        });
+  }
+
+  private static void closeQuietly(AutoCloseable reading) {
+    try {
+      reading.close();
+    } catch (Exception failed) {
+      throw new IllegalStateException("a reading of logs could not be ended", failed);
+    }
+  }
+}

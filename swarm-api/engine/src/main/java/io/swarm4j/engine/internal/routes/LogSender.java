@@ -1,0 +1,47 @@
+package io.swarm4j.engine.internal.routes;
+
+import io.swarm4j.engine.http.Sink;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.stream.LogEntry;
+import io.swarm4j.stream.LogGap;
+import io.swarm4j.stream.LogReceiver;
+import io.swarm4j.time.Time;
+import java.util.List;
+
+/** Sends lines of logs to a client, as fast as it takes them. */
+final class LogSender implements LogReceiver {
+  private final Sink sink;
+  private final LogFormat format;
+  private final ServiceId service;
+  private final Time time;
+
+  /**
+   * For one client.
+   *
+   * @param service whose tasks it reads
+   * @param time says when it was noticed that something is missing
+   */
+  LogSender(Sink sink, LogFormat format, ServiceId service, Time time) {
+    this.sink = sink;
+    this.format = format;
+    this.service = service;
+    this.time = time;
+  }
+
+  @Override
+  public void entry(LogEntry entry) {
+    if (!sink.write(format.line(entry))) {
+      sink.awaitReady();
+    }
+  }
+
+  @Override
+  public void gap(LogGap gap) {
+    sink.write(format.line(time.now(), service, gap));
+  }
+
+  @Override
+  public void end(List<LogGap> gaps) {
+    sink.end();
+  }
+}

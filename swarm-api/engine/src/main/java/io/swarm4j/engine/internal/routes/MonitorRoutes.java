@@ -1,0 +1,53 @@
+package io.swarm4j.engine.internal.routes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code /healthz}, {@code /readyz} and {@code /metrics}, for programs that watch a node.
+ *
+ * @param metrics writes them in the text format of Prometheus; null where there are none
+ */
+public record MonitorRoutes(NodeSeat seat, @Nullable Supplier<String> metrics) {
+
+  /** Answers a request; null if it is for something else. */
+  public @Nullable Response answer(Request request) {
+    List<String> path = request.segments();
+    if (path.size() != 1) {
+      return null;
+    }
+    return switch (path.get(0)) {
+      case "healthz" -> reading(request, () -> health(seat.failure().lines().toList()));
+      case "readyz" -> reading(request, () -> health(seat.troubles()));
+      case "metrics" -> reading(request, this::measured);
+      default -> null;
+    };
+  }
+
+  private static Response reading(Request request, Supplier<Response> answer) {
+    return request.method().equals("GET") || request.method().equals("HEAD")
+        ? answer.get()
+        : text(405, "only GET is possible on " + request.path() + "\n");
+  }
+
+  private static Response health(List<String> reasons) {
+    return reasons.isEmpty() ? text(200, "ok\n") : text(503, String.join("\n", reasons) + "\n");
+  }
+
+  private Response measured() {
+    return metrics == null
+        ? text(404, "this node has no metrics\n")
+        : Response.of(
+            200, "text/plain; version=0.0.4; charset=utf-8", metrics.get().getBytes(UTF_8));
+  }
+
+  private static Response text(int status, String text) {
+    return Response.of(status, "text/plain; charset=utf-8", text.getBytes(UTF_8));
+  }
+}

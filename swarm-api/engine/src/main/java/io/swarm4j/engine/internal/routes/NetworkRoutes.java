@@ -1,0 +1,272 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.docker.KernelDocker;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Errors;
+import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.json.Fields;
+import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.json.NetworkJson;
+import io.swarm4j.model.BuiltInNetworks;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.network.NetworkLookup;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /networks}. */
+public final class NetworkRoutes {
+  private final Access access;
+
+  public NetworkRoutes(Access access) {
+    this.access = access;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .later("GET", "/networks", this::list)
+        .later("POST", "/networks/create", this::create)
+        .later("POST", "/networks/prune", this::prune)
+        .get("/networks/{id}", this::inspect)
+        .later("DELETE", "/networks/{id}", this::remove);
+    if (access.engine() == null) {
+      routes.post("/networks/{id}/disconnect", this::disconnect);
+    }
+  }
+
+  /** The swarm's, and those of the node's engine. */
+  private CompletionStage<Response> list(Call call) {
+    Filters filters = call.filters("dangling", "driver", "id", "label", "name", "scope", "type");
+    filters.allow("type", Set.of("builtin", "custom"));
+    Swarm swarm = access.seat().swarm();
+    List<Network> found =
+        access.seat().networks().stream()
+            .filter(network -> filters.is("driver", network.spec().driver()))
+            .filter(network -> filters.matches("id", network.id().toString()))
+            .filter(network -> filters.matches("name", network.name()))
+            .filter(network -> filters.labels("label", network.spec().labels()))
+            .filter(network -> filters.is("scope", "swarm"))
+            .filter(network -> filters.is("type", "custom")) // Docker counts ingress, too
+            .filter(
+                network ->
+                    !filters.has("dangling")
+                        || filters.truth("dangling", true) == isDangling(network, swarm))
+            .toList();
+    ArrayNode ours = Json.list(found, NetworkJson::write);
+    LocalEngine engine = access.engine();
+    return engine == null
+        ? CompletableFuture.completedFuture(Answers.json(ours))
+        : LocalEngine.orIfSilent(engine.list(call), Json.array())
+            .thenApply(theirs -> Answers.json(withoutOwn(theirs).addAll(ours)));
+  }
+
+  /** The engine has a network of its own for each that the swarm has on this node. */
+  private static ArrayNode withoutOwn(ArrayNode theirs) {
+    ArrayNode others = Json.array();
+    theirs.forEach(
+        each -> {
+          if (!each.path("Labels").has(KernelDocker.NETWORK_LABEL)) {
+            others.add(each);
+          }
+        });
+    return others;
+  }
+
+  /** Whether no service refers to a network. */
+  private static boolean isDangling(Network network, @Nullable Swarm swarm) {
+    return swarm == null
+        || swarm.view().services().stream()
+            .filter(service -> !service.isRemoved())
+            .flatMap(service -> service.spec().task().networks().stream())
+            .noneMatch(wish -> network.equals(NetworkLookup.find(swarm.view(), wish.network())));
+  }
+
+  /** Whether a client that asks for a network may mean one of the swarm. */
+  public static boolean isOfSwarm(Request request) {
+    return List.of("", "swarm").contains(request.query().get("scope", ""));
+  }
+
+  /** A network that a node knows though it has no way to the swarm's state. */
+  public static @Nullable Network knownHere(NodeSeat seat, String reference) {
+    return seat.networks().stream()
+        .filter(each -> NetworkLookup.isMeant(each, reference))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private Response inspect(Call call) {
+    String name = call.variable("id");
+    if (!isOfSwarm(call.request()) || access.isAlone()) {
+      throw new ApiException(404, "network " + name + " not found");
+    }
+    Network known = access.isCutOff() ? knownHere(access.seat(), name) : null;
+    Swarm swarm = known == null ? access.member() : access.local();
+    Network network = known == null ? find(swarm, name) : known;
+    ObjectNode json = NetworkJson.write(network);
+    NetworkJson.addPeers(json, network, swarm.view());
+    if (call.query().flag("verbose")) {
+      NetworkJson.addServices(json, network, swarm.view());
+    }
+    NetworkJson.addContainers(json, network, TaskContainers.of(access).here(), swarm.view());
+    return Answers.json(json);
+  }
+
+  private CompletionStage<Response> create(Call call) {
+    LocalEngine engine = access.engine();
+    if (engine != null && !NetworkJson.isOfSwarm(call.request().body())) {
+      return engine.answer(call);
+    }
+    Swarm swarm = access.swarm();
+    Fields body = call.body();
+    NetworkSpec spec = NetworkJson.read(body);
+    body.end();
+    if (BuiltInNetworks.find(spec.name()) != null) {
+      throw new ApiException(409, "network with name " + spec.name() + " already exists");
+    }
+    return swarm
+        .networks()
+        .createAsync(spec)
+        .thenApply(
+            network ->
+                Answers.json(
+                    201,
+                    Json.object()
+                        .put("Id", network.id().toString())
+                        .put("Warning", String.join("; ", body.warnings()))));
+  }
+
+  private CompletionStage<Response> remove(Call call) {
+    Swarm swarm = access.swarm();
+    return swarm
+        .networks()
+        .removeAsync(find(swarm, call.variable("id")).id().toString())
+        .thenApply(removed -> Answers.noContent());
+  }
+
+  private Response disconnect(Call call) {
+    if (!leavesByItself(call, access)) {
+      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), false));
+    }
+    find(access.member(), call.variable("id")); // or says that there is none
+    return Answers.done();
+  }
+
+  /** Clients empty a network before they remove it; a task that is told to end leaves by itself. */
+  public static boolean leavesByItself(Call call, Access access) {
+    String reference = call.body().text("Container", "");
+    TaskContainers containers = TaskContainers.of(access);
+    return containers.here().stream()
+        .filter(task -> !task.isDesiredAlive())
+        .anyMatch(
+            task ->
+                reference.equals(containers.name(task))
+                    || reference.equals(TaskContainers.id(task)));
+  }
+
+  private static Network find(Swarm swarm, String reference) {
+    Network found = swarm.networks().get(reference);
+    if (!Access.isMeant(reference, found.name(), found.id())) {
+      throw NotFoundException.of("network", reference);
+    }
+    return found;
+  }
+
+  /** The engine's first: if it refuses, nothing is removed; if it is silent, ours still are. */
+  private CompletionStage<Response> prune(Call call) {
+    Filters filters = call.filters("label", "label!", "until");
+    Swarm swarm = access.isCutOff() ? null : access.swarm(); // a worker has no networks to remove
+    Instant before = before(filters, access.seat().time().now());
+    LocalEngine engine = access.engine();
+    CompletionStage<ObjectNode> theirs =
+        engine == null
+            ? CompletableFuture.completedFuture(Json.object())
+            : LocalEngine.orIfSilent(engine.read(sparingOurs(call)), Json.object());
+    return theirs
+        .thenCompose(
+            answer ->
+                removeUnused(swarm, network -> isWanted(network, filters, before))
+                    .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
+        .thenApply(Answers::json);
+  }
+
+  /**
+   * The engine counts the networks that stand for the swarm's as unused while their containers are
+   * stopped. It spares only what has all labels that are named, so none is added to the client's.
+   */
+  private static Call sparingOurs(Call call) {
+    Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));
+    filters.putIfAbsent("label!", Set.of(KernelDocker.NETWORK_LABEL));
+    return new Call(
+        call.request().withParameter("filters", FilterJson.write(filters)),
+        call.version(),
+        call.variables());
+  }
+
+  private static @Nullable Instant before(Filters filters, Instant now) {
+    Set<String> until = filters.get("until");
+    if (until.size() > 1) {
+      throw new ApiException(400, "more than one until filter specified");
+    }
+    return until.stream().map(text -> Timestamps.parse(text, "until", now)).findAny().orElse(null);
+  }
+
+  private static boolean isWanted(Network network, Filters filters, @Nullable Instant before) {
+    return !network.spec().ingress()
+        && filters.labels("label", network.spec().labels())
+        && (filters.get("label!").isEmpty() || !filters.labels("label!", network.spec().labels()))
+        && (before == null || network.meta().createdAt().isBefore(before));
+  }
+
+  private static CompletionStage<ArrayNode> removeUnused(
+      @Nullable Swarm swarm, Predicate<Network> wanted) {
+    CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
+    if (swarm == null) {
+      return removed;
+    }
+    for (Network network : swarm.networks().list()) {
+      if (wanted.test(network)) {
+        removed = removed.thenCompose(names -> removeIfUnused(swarm, network, names));
+      }
+    }
+    return removed;
+  }
+
+  /** One that is used stays: that is what pruning means. */
+  private static CompletionStage<ArrayNode> removeIfUnused(
+      Swarm swarm, Network network, ArrayNode removed) {
+    return swarm
+        .networks()
+        .removeAsync(network.id().toString())
+        .thenApply(done -> removed.add(network.name()))
+        .exceptionally(
+            failure -> {
+              if (Errors.cause(failure) instanceof ConflictException) {
+                return removed;
+              }
+              throw new CompletionException(Errors.cause(failure));
+            });
+  }
+}

@@ -1,0 +1,81 @@
+package io.swarm4j.engine.internal.routes;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.json.Fields;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.json.NodeJson;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.store.View;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionStage;
+
+/** {@code /nodes}. */
+public final class NodeRoutes {
+  private static final List<String> ROLES = List.of("manager", "worker");
+  private static final List<String> MEMBERSHIPS = List.of("accepted", "pending");
+
+  private final Access access;
+
+  public NodeRoutes(Access access) {
+    this.access = access;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/nodes", this::list)
+        .get("/nodes/{id}", this::inspect)
+        .later("POST", "/nodes/{id}/update", this::update)
+        .later("DELETE", "/nodes/{id}", this::remove);
+  }
+
+  private Response list(Call call) {
+    Filters filters = call.filters("id", "label", "membership", "name", "node.label", "role");
+    filters.check("role", ROLES::contains);
+    filters.check("membership", MEMBERSHIPS::contains);
+    View view = access.swarm().view();
+    List<Node> found =
+        view.nodes().stream()
+            .filter(node -> filters.prefix("id", node.id().toString()))
+            .filter(node -> filters.prefix("name", node.hostname()))
+            .filter(node -> filters.labels("label", node.description().engineLabels()))
+            .filter(node -> filters.labels("node.label", node.spec().labels()))
+            .filter(node -> filters.is("membership", "accepted"))
+            .filter(node -> filters.is("role", node.role().name().toLowerCase(Locale.ROOT)))
+            .toList();
+    return Answers.json(Json.list(found, node -> NodeJson.write(node, view.cluster())));
+  }
+
+  private Response inspect(Call call) {
+    Swarm swarm = access.swarm();
+    Node node = swarm.nodes().get(call.variable("id"));
+    return Answers.json(NodeJson.write(node, swarm.view().cluster()));
+  }
+
+  private CompletionStage<Response> update(Call call) {
+    Swarm swarm = access.swarm();
+    long version = call.objectVersion("node");
+    Fields body = call.body();
+    NodeSpec spec = NodeJson.read(body);
+    body.end();
+    return swarm
+        .nodes()
+        .updateAsync(call.variable("id"), version, spec)
+        .thenApply(node -> Answers.done());
+  }
+
+  private CompletionStage<Response> remove(Call call) {
+    return access
+        .swarm()
+        .nodes()
+        .removeAsync(call.variable("id"), call.query().flag("force"))
+        .thenApply(removed -> Answers.done());
+  }
+}

@@ -1,0 +1,109 @@
+package io.swarm4j.engine.internal.routes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.PortProblem;
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.store.View;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * What operators ask of a node that the Docker Engine API has no words for. The answers are plain
+ * text for people.
+ */
+public final class OperatorRoutes {
+  private final Access access;
+
+  public OperatorRoutes(Access access) {
+    this.access = access;
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .later("GET", "/swarm4j/doctor", call -> examine(false))
+        .later("POST", "/swarm4j/doctor", call -> examine(true))
+        .get("/swarm4j/explain", call -> text(Accounts.ofAll(access.swarm())))
+        .get(
+            "/swarm4j/explain/{name}",
+            call -> text(Accounts.of(access.swarm(), call.variable("name"))))
+        .post("/swarm4j/backup", this::backup)
+        .post("/swarm4j/finish-upgrade", this::finishUpgrade);
+  }
+
+  private static Response text(String text) {
+    return Response.of(200, "text/plain; charset=utf-8", (text + "\n").getBytes(UTF_8));
+  }
+
+  /** Names all that is wrong, a line each. */
+  private CompletionStage<Response> examine(boolean repair) {
+    List<String> found = new ArrayList<>(access.seat().troubles());
+    Swarm whole = found.isEmpty() ? access.seat().swarm() : null;
+    Swarm swarm = whole == null ? access.seat().local() : whole;
+    if (swarm == null) {
+      return CompletableFuture.completedFuture(text(verdict(found)));
+    }
+    if (whole != null) {
+      for (Node node : whole.nodes().list()) {
+        if (!node.trouble().isEmpty()) {
+          found.add("node " + node.hostname() + ": " + node.trouble());
+        }
+      }
+      found.addAll(shortages(whole.view()));
+    }
+    swarm.portProblems().stream().map(PortProblem::toString).forEach(found::add);
+    return (repair ? swarm.doctor().repairAsync() : swarm.doctor().checkAsync())
+        .thenApply(
+            diagnoses -> {
+              for (Diagnosis each : diagnoses) {
+                if (!each.failure().isEmpty()) {
+                  found.add(each.place() + " could not be checked: " + each.failure());
+                }
+                each.differences()
+                    .forEach(
+                        difference ->
+                            found.add(
+                                each.place() + (repair ? ", repaired: " : ": ") + difference));
+              }
+              return text(verdict(found));
+            });
+  }
+
+  /** The services whose tasks get no network, address or port. */
+  private static List<String> shortages(View view) {
+    return view.tasks().stream()
+        .filter(
+            task -> task.isDesiredAlive() && task.status().reason() instanceof Reason.Allocation)
+        .map(task -> "service " + view.specOf(task).name() + " waits: " + task.status().err())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static String verdict(List<String> found) {
+    return found.isEmpty() ? "ok" : String.join("\n", found);
+  }
+
+  private Response backup(Call call) {
+    String file = call.query().get("file", "");
+    if (!file.startsWith("/") || file.indexOf('\0') >= 0) {
+      throw new ApiException(400, "file '" + file + "' is not an absolute path of the node");
+    }
+    return text(access.seat().backup(Path.of(file)));
+  }
+
+  private Response finishUpgrade(Call call) {
+    return text("the swarm is at feature level " + access.swarm().finishUpgrade().featureLevel());
+  }
+}

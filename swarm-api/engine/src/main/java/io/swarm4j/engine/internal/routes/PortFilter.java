@@ -1,0 +1,41 @@
+package io.swarm4j.engine.internal.routes;
+
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.model.PortSpec.Protocol;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Ports that a filter looks for, such as {@code 80}, {@code 53/udp} or {@code 8000-8010/tcp}. */
+record PortFilter(Protocol protocol, int first, int last) {
+  private static final Pattern TEXT =
+      Pattern.compile("(?<first>\\d{1,5})(-(?<last>\\d{1,5}))?(/(?<protocol>[a-zA-Z]+))?");
+
+  /**
+   * Reads one value of a filter.
+   *
+   * @throws ApiException 400 if it names no ports
+   */
+  static PortFilter parse(String key, String text) {
+    Matcher parts = TEXT.matcher(text);
+    if (parts.matches()) {
+      String protocol = parts.group("protocol") == null ? "tcp" : parts.group("protocol");
+      int first = Integer.parseInt(parts.group("first"));
+      int last = parts.group("last") == null ? first : Integer.parseInt(parts.group("last"));
+      for (Protocol known : Protocol.values()) {
+        if (known.name().equals(protocol.toUpperCase(Locale.ROOT)) && first <= last) {
+          return new PortFilter(known, first, last);
+        }
+      }
+    }
+    throw new ApiException(
+        400,
+        "invalid filter '%s=%s': give ports such as 80, 8000-8010 or 53/udp, protocols are %s"
+            .formatted(key, text, Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));
+  }
+
+  boolean finds(Protocol wanted, int port) {
+    return wanted == protocol && port >= first && port <= last;
+  }
+}

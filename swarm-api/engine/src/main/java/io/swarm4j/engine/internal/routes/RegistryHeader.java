@@ -1,0 +1,70 @@
+package io.swarm4j.engine.internal.routes;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The login for a registry that comes with a service, in the header {@code X-Registry-Auth}: JSON
+ * in base64 of either alphabet.
+ */
+final class RegistryHeader {
+  private static final String NAME = "X-Registry-Auth";
+
+  /** What says nothing: clients send an empty object where their user is not logged in. */
+  private static final List<String> NOTHING = List.of("", "{}", "null");
+
+  private RegistryHeader() {}
+
+  /** The login that a new service comes with; null if there is none. */
+  static @Nullable Payload of(Call call) {
+    String header = call.request().header(NAME);
+    if (header == null || header.isBlank()) {
+      return null;
+    }
+    try {
+      String plain = header.strip().replace('+', '-').replace('/', '_').replaceFirst("=+$", "");
+      byte[] login = Base64.getUrlDecoder().decode(plain);
+      if (NOTHING.contains(new String(login, UTF_8).strip())) {
+        return null;
+      }
+      Json.object(login);
+      return new Payload(login);
+    } catch (IllegalArgumentException | InvalidSpecException malformed) {
+      throw new ApiException(
+          400, "invalid " + NAME + " header: expected a JSON object in base64"); // not its content
+    }
+  }
+
+  /** The login of an updated service: a new one, or the one that the client wants kept. */
+  static @Nullable Payload of(Call call, Service present) {
+    Payload given = of(call);
+    if (given != null) {
+      return given;
+    }
+    String from = call.query().get("registryAuthFrom", "");
+    return switch (from) {
+      case "", "spec" -> present.spec().registryLogin();
+      case "previous-spec" -> {
+        ServiceSpec previous = present.previousSpec();
+        if (previous == null) {
+          throw new ApiException(
+              400, "registryAuthFrom: service " + present.name() + " has no previous spec");
+        }
+        yield previous.registryLogin();
+      }
+      default ->
+          throw new ApiException(
+              400, "unsupported registryAuthFrom value '" + from + "': spec or previous-spec");
+    };
+  }
+}

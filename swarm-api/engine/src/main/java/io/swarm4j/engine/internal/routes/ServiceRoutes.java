@@ -1,0 +1,163 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.json.Fields;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.engine.json.ServiceJson;
+import io.swarm4j.engine.json.ServiceSpecJson;
+import io.swarm4j.engine.json.ServiceTexts;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.View;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** {@code /services}. */
+public final class ServiceRoutes {
+  private final Access access;
+  private final RandomNames names;
+  private final ServiceTexts texts = new ServiceTexts();
+
+  public ServiceRoutes(Access access) {
+    this.access = access;
+    this.names = new RandomNames(access.seat().time().newChance());
+  }
+
+  public void addTo(Routes routes) {
+    routes
+        .get("/services", this::list)
+        .later("POST", "/services/create", this::create)
+        .get("/services/{id}", this::inspect)
+        .later("POST", "/services/{id}/update", this::update)
+        .later("DELETE", "/services/{id}", this::remove);
+  }
+
+  private Response list(Call call) {
+    Filters filters = call.filters("id", "label", "mode", "name", "runtime");
+    View view = access.swarm().view();
+    boolean counts = call.query().flag("status");
+    List<Service> found =
+        view.services().stream()
+            .filter(service -> !service.isRemoved() && !GuestServices.isGuest(service.spec()))
+            .filter(service -> filters.prefix("id", service.id().toString()))
+            .filter(service -> filters.prefix("name", service.name()))
+            .filter(service -> filters.labels("label", service.spec().labels()))
+            .filter(service -> filters.is("mode", mode(service.spec().mode())))
+            .filter(service -> filters.is("runtime", "container"))
+            .toList();
+    return Response.of(200, "application/json", texts.list(found, counts, view));
+  }
+
+  private static String mode(ServiceMode mode) {
+    String kind = mode.isGlobal() ? "global" : "replicated";
+    return mode.isJob() ? kind + "-job" : kind;
+  }
+
+  private CompletionStage<Response> create(Call call) {
+    Swarm swarm = access.swarm();
+    Payload login = RegistryHeader.of(call);
+    Fields body = call.body();
+    ServiceSpec spec =
+        ServiceSpecJson.read(body.orText("Name", this::freeName), null, swarm.view());
+    body.end();
+    return swarm
+        .services()
+        .asGiven() // a client asks for the digest by itself, unless its user does not want that
+        .createAsync(with(login, spec))
+        .thenApply(
+            service ->
+                Answers.json(
+                    201,
+                    warnings(Json.object().put("ID", service.id().toString()), body.warnings())));
+  }
+
+  @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
+  private static ServiceSpec with(@Nullable Payload login, ServiceSpec spec) {
+    return spec.withRegistryLogin(login);
+  }
+
+  private String freeName() {
+    View view = access.swarm().view();
+    synchronized (names) {
+      return names.next(name -> view.serviceNamed(name) != null);
+    }
+  }
+
+  private static ObjectNode warnings(ObjectNode target, List<String> warnings) {
+    if (warnings.isEmpty()) {
+      return target.putNull("Warnings");
+    }
+    ArrayNode array = target.putArray("Warnings");
+    warnings.forEach(array::add);
+    return target;
+  }
+
+  private Response inspect(Call call) {
+    Swarm swarm = access.swarm();
+    boolean defaults = call.query().flag("insertDefaults");
+    Service service = find(swarm, call);
+    return Answers.json(ServiceJson.write(service, defaults, swarm.view()));
+  }
+
+  private CompletionStage<Response> update(Call call) {
+    Swarm swarm = access.swarm();
+    long version = call.objectVersion("service");
+    Service present = find(swarm, call);
+    String id = present.id().toString();
+    String rollback = call.query().get("rollback", "");
+    if (rollback.equals("previous")) {
+      return swarm.services().rollbackAsync(id, version).thenApply(service -> updated(List.of()));
+    } else if (!rollback.isEmpty() && !rollback.equals("none")) { // CLI 29 says that
+      throw new ApiException(400, "unrecognized rollback option " + rollback);
+    }
+    Payload login = RegistryHeader.of(call, present);
+    Fields body = call.body();
+    ServiceSpec spec = ServiceSpecJson.read(body, present.spec(), swarm.view());
+    body.end();
+    return swarm
+        .services()
+        .asGiven()
+        .updateAsync(id, version, with(login, spec))
+        .thenApply(service -> updated(body.warnings()));
+  }
+
+  private static Response updated(List<String> warnings) {
+    return Answers.json(warnings(Json.object(), warnings));
+  }
+
+  private CompletionStage<Response> remove(Call call) {
+    Swarm swarm = access.swarm();
+    return swarm
+        .services()
+        .removeAsync(find(swarm, call).id().toString())
+        .thenApply(removed -> Answers.done());
+  }
+
+  /**
+   * Clients mean a name as it is written; and what stands for a container of an engine is no
+   * service to them.
+   */
+  private static Service find(Swarm swarm, Call call) {
+    String reference = call.variable("id");
+    Service found = swarm.services().get(reference);
+    if (GuestServices.isGuest(found.spec())
+        || !Access.isMeant(reference, found.name(), found.id())) {
+      throw NotFoundException.of("service", reference);
+    }
+    return found;
+  }
+}

@@ -1,0 +1,486 @@
+package io.swarm4j.node.internal;
+
+import io.grpc.Status;
+import io.swarm4j.NodeNetwork;
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.event.AuditTrail;
+import io.swarm4j.internal.assembly.Components;
+import io.swarm4j.internal.assembly.Member;
+import io.swarm4j.internal.network.LeaderNetwork;
+import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.internal.network.RuntimeNetwork;
+import io.swarm4j.model.Authority;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.Neighbours;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.node.internal.forwarding.AppliedRequestIds;
+import io.swarm4j.node.internal.forwarding.ForwardedWrites;
+import io.swarm4j.node.internal.forwarding.Forwarder;
+import io.swarm4j.node.internal.forwarding.LeaderStreams;
+import io.swarm4j.node.internal.forwarding.ReadBarrier;
+import io.swarm4j.node.internal.membership.JoinService;
+import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.membership.ManagerRoster;
+import io.swarm4j.node.internal.pki.AutolockReconciler;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.RootChange;
+import io.swarm4j.node.internal.pki.SwarmAuthority;
+import io.swarm4j.node.internal.relay.HostDataPlane;
+import io.swarm4j.node.internal.rpc.AuditCalls;
+import io.swarm4j.node.internal.rpc.AuthInterceptor;
+import io.swarm4j.node.internal.rpc.EarlyCalls;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.LeaderCalls;
+import io.swarm4j.node.internal.rpc.ManagerClient;
+import io.swarm4j.node.internal.rpc.ManagerRpcService;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
+import io.swarm4j.node.internal.rpc.NodeServer;
+import io.swarm4j.node.internal.rpc.SessionCalls;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.RoleChanges;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.Store;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a node runs while it is a manager: its copy of the state, and its end of the node API. */
+public final class ManagerPart implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerPart.class);
+
+  /** How often to look for managers in a state that came as a whole. */
+  private static final Duration LEARN_PERIOD = Duration.ofSeconds(2);
+
+  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final NodeSettings settings;
+  private final OwnCredentials own;
+  private final NodeId self;
+  private final ManagerGroup group;
+  private final AuditTrail audit;
+  private final ManagerNetwork network;
+  private final BlockingWork work;
+  private final Manager manager;
+  private final ForwardedWrites forwarded = new ForwardedWrites();
+  private final AppliedRequestIds carriedOut = new AppliedRequestIds();
+  private final EarlyCalls early;
+  private final JoinService admissions;
+  private final SessionCalls sessions;
+  private final AutolockReconciler diskLock;
+  private final Consumer<FromManager> toSelf;
+  private final CompletableFuture<@Nullable Void> leads = new CompletableFuture<>();
+  private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
+  private volatile @Nullable Forwarder forwarder;
+  private HostPort address;
+
+  /**
+   * Puts the parts together; {@link #open} lets them begin.
+   *
+   * @param group its share in the managers' log
+   * @param incarnation tells this process from others with the same identity
+   * @param audit what is done through this manager
+   * @param machine its machine as one of several; null if it is the only one
+   * @param toSelf gets what other nodes would be told
+   */
+  ManagerPart(
+      NodeSettings settings,
+      OwnCredentials own,
+      ManagerGroup group,
+      String incarnation,
+      AuditTrail audit,
+      @Nullable HostDataPlane machine,
+      Consumer<FromManager> toSelf) {
+    this.settings = settings;
+    this.audit = audit;
+    this.own = own;
+    this.group = group;
+    this.toSelf = toSelf;
+    this.address = settings.listen();
+    this.self = own.credentials().identity().node();
+    String name = settings.hostname();
+    NodeNetwork ofRuntime = settings.runtime().network();
+    network =
+        own(
+            ofRuntime == null
+                ? new LeaderNetwork(
+                    name,
+                    settings.time(),
+                    settings.publishOnLocalhost(),
+                    machine == null ? Neighbours.NONE : machine.neighbours(),
+                    machine == null ? () -> null : machine::plane)
+                : new RuntimeNetwork(name, ofRuntime, this::view, settings.time()));
+    List<Reconciler> components = new ArrayList<>();
+    components.add(forwarded);
+    components.add(new ManagerRoster(self, this::whereabouts, group::answering));
+    components.add(new RoleChanges(group::remove));
+    components.add(new RootChange(this::askToRenew));
+    components.addAll(Components.of(network.allocation(), settings.placement()));
+    String thread = "swarm-" + name + "-manager";
+    manager =
+        new Manager(
+            settings.time().newLoop(thread),
+            settings.time().newChance(),
+            group.log(),
+            network,
+            components);
+    own(new Member(manager, settings.time(), thread));
+    early = new EarlyCalls(manager, () -> self.equals(group.leader()));
+    group.admitBy(manager);
+    network.follow(manager);
+    manager.store().onLeadership(new FirstLeadership());
+    manager.store().onCommit(carriedOut::committed);
+    manager.store().onCommit(this::committed);
+    work = own(new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
+    admissions =
+        new JoinService(
+            manager,
+            new SwarmAuthority(
+                () -> manager.store().view().cluster().authority(),
+                settings.externalAuthority(),
+                work,
+                settings.time()),
+            group::invitation);
+    sessions = new SessionCalls(manager, self, incarnation, this::leader, this::welcome);
+    diskLock =
+        new AutolockReconciler(
+            manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
+  }
+
+  private <T extends AutoCloseable> T own(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  /** Listens for other nodes; they are told to wait until {@link #open}. */
+  void listen(GrpcEventLoops loops) {
+    NodeServer server =
+        own(
+            NodeServer.start(
+                settings.listen().resolve(),
+                NodeTls.server(own),
+                loops,
+                new AuthInterceptor(own, settings.time(), new Standing()),
+                new ManagerRpcService(
+                    manager,
+                    group,
+                    early,
+                    forwarded,
+                    admissions,
+                    sessions,
+                    names,
+                    () -> audit.part(settings.hostname()),
+                    this::learnPeer,
+                    this::leader)));
+    own((AutoCloseable) sessions::closeAll);
+    address = Advertised.address(settings, server.port());
+  }
+
+  /** Reads the log and follows it; after {@link #listen}. */
+  void open() {
+    manager.open();
+    manager.loop().execute(this::learnPeers);
+  }
+
+  /** Where other nodes call; after {@link #listen}. */
+  public HostPort address() {
+    return address;
+  }
+
+  /** Where this manager is found; after {@link #listen}. */
+  public ManageRequest whereabouts() {
+    return new ManageRequest(address.toString(), group.address().toString());
+  }
+
+  /** Whether any leader has sent this manager something for its log. */
+  boolean isSpokenTo() {
+    return group.leader() != null;
+  }
+
+  /** Whether a reader of the present state would have to wait for other managers. */
+  boolean isLeaderless() {
+    NodeId named = group.leader(); // a leader that steps down still names itself for a moment
+    boolean led = manager.isLeading() || (named != null && !named.equals(self));
+    return manager.store().failure().isPresent() || (!led && !isOnlyManager());
+  }
+
+  /** Whether nobody else could lead. */
+  boolean isOnlyManager() {
+    return group.isOnlyMember();
+  }
+
+  /** Completes when this manager leads for the first time. */
+  public CompletionStage<@Nullable Void> leads() {
+    return leads;
+  }
+
+  public Manager manager() {
+    return manager;
+  }
+
+  public NodeId id() {
+    return self;
+  }
+
+  public ManagerNetwork network() {
+    return network;
+  }
+
+  /** What tasks find by name. */
+  NameResolver names() {
+    return names;
+  }
+
+  /** This manager's copy of the state, also when it can write no more. */
+  public View view() {
+    return manager.store().view();
+  }
+
+  /** Takes requests to the leader while this manager does not lead. */
+  Forwarder forwarder(LeaderCalls calls, LeaderStreams streams, ManagerClient client) {
+    AuditCalls audits = new AuditCalls(client, self, () -> audit.part(settings.hostname()));
+    Forwarder fresh =
+        new Forwarder(
+            manager,
+            carriedOut,
+            this::isOnlyManager,
+            own(new ReadBarrier(manager, this::barrier)),
+            calls,
+            streams,
+            audits,
+            settings.time().newChance());
+    forwarder = fresh;
+    return fresh;
+  }
+
+  /** The only manager is answered by itself, even while it still reads its own log. */
+  private CompletionStage<Void> barrier() {
+    return group
+        .barrier()
+        .thenCompose(
+            read -> {
+              NodeId leading = group.leader();
+              boolean other = leading != null && !leading.equals(self);
+              return other || manager.isLeading()
+                  ? CompletableFuture.completedFuture(null)
+                  : CompletableFuture.failedFuture(
+                      new UnavailableException("this manager still reads its log"));
+            });
+  }
+
+  /** Where the leader is found; null if unknown. */
+  @Nullable String leader() {
+    if (manager.isLeading()) {
+      return address.toString();
+    }
+    NodeId leading = group.leader();
+    Node node = leading == null || leading.equals(self) ? null : view().node(leading);
+    Node.ManagerStatus status = node == null ? null : node.manager();
+    return status == null || status.address().isEmpty() ? null : status.address();
+  }
+
+  /** Tells a node what it may have missed. */
+  private void welcome(SessionCalls.Call call) {
+    View view = view();
+    call.say(new FromManager.ManagersAre(JoinService.managers(view)));
+    Node node = view.node(call.node().node());
+    boolean changedRole = node != null && node.role() != call.node().role();
+    Authority authority = view.cluster().authority();
+    if (authority != null) {
+      call.say(new FromManager.Trusts(roots(authority), changedRole));
+    }
+    manager.loop().execute(() -> call.brief(view()));
+  }
+
+  private static String roots(Authority authority) {
+    return Certificates.pem(SwarmAuthority.trust(authority).roots());
+  }
+
+  private static boolean concernsManagers(Change change) {
+    return change.before() instanceof Node before && before.manager() != null
+        || change.after() instanceof Node after && after.manager() != null;
+  }
+
+  private void askToRenew(NodeId node) {
+    Authority authority = view().cluster().authority();
+    if (authority != null) {
+      FromManager.Trusts news = new FromManager.Trusts(roots(authority), true);
+      sessions.tell(node, news);
+      if (node.equals(self)) {
+        toSelf.accept(news);
+      }
+    }
+  }
+
+  /** Learns where the other managers are from the whole state; what commits change comes after. */
+  private void learnPeers() {
+    view().nodes().forEach(this::learnPeer);
+    diskLock.look();
+    toSelf.accept(new FromManager.ManagersAre(JoinService.managers(view())));
+    manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
+  }
+
+  private void learnPeer(Node node) {
+    Node.ManagerStatus status = node.manager();
+    if (status != null) {
+      learnPeer(node.id(), status.raft());
+    }
+  }
+
+  private void learnPeer(NodeId id, String raft) {
+    if (group.learn(id, raft)) {
+      try {
+        work.execute(group::remember);
+      } catch (RejectedExecutionException closing) {
+        LOG.debug("not remembered, for this manager ends: {}", id);
+      }
+    }
+  }
+
+  /** Whoever could read the disk until now knows the data key. */
+  private void renewDataKey() {
+    if (manager.isLeading()) {
+      var unused = rotateKeys();
+    }
+  }
+
+  /** Encrypts with a new data key from now on. On the leader. */
+  public CompletionStage<Void> rotateKeys() {
+    return group
+        .rotateKeys()
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                LOG.warn("the data key was not rotated: {}", failure.getMessage());
+              }
+            });
+  }
+
+  private void committed(Commit commit) {
+    diskLock.follow();
+    if (commit.changes().stream().anyMatch(ManagerPart::concernsManagers)) {
+      commit.after().nodes().forEach(this::learnPeer);
+      FromManager news = new FromManager.ManagersAre(JoinService.managers(commit.after()));
+      toSelf.accept(news);
+      sessions.tellAll(news);
+    }
+    sessions.brief(commit);
+    if (!manager.isLeading()) {
+      return;
+    }
+    for (Change change : commit.changes()) {
+      if (change.latest() instanceof Node node) {
+        Node before = (Node) change.before();
+        Node after = (Node) change.after();
+        if (before != null && after != null && before.role() != after.role()) {
+          askToRenew(node.id());
+        }
+      } else if (change.after() instanceof Cluster after
+          && after.authority() != null
+          && change.before() instanceof Cluster before
+          && !rootsEqual(before.authority(), after.authority())) {
+        FromManager.Trusts news = new FromManager.Trusts(roots(after.authority()), false);
+        sessions.tellAll(news);
+        toSelf.accept(news);
+      }
+    }
+  }
+
+  private static boolean rootsEqual(@Nullable Authority one, Authority other) {
+    return one != null && roots(one).equals(roots(other));
+  }
+
+  @Override
+  public void close() {
+    diskLock.finish();
+    while (!resources.isEmpty()) {
+      Closeables.quietly(resources.pop());
+    }
+  }
+
+  private final class FirstLeadership implements Store.Leadership {
+    @Override
+    public void gained() {
+      leads.complete(null);
+      early.look();
+      diskLock.caughtUp();
+      Forwarder waiting = forwarder;
+      if (waiting != null) {
+        waiting.leads();
+      }
+    }
+
+    @Override
+    public void lost() {
+      // whoever waited has gone on
+    }
+
+    @Override
+    public void termBegan() {
+      String address = leader();
+      Forwarder waiting = forwarder;
+      if (waiting != null) {
+        waiting.ledBy(address);
+      }
+      diskLock.follow(); // a snapshot changes the state without a commit, and is followed by this
+      early.look();
+    }
+  }
+
+  /** What the state says of callers, and this manager of itself. */
+  private final class Standing implements AuthInterceptor.Membership {
+
+    /** Until the state was read, anybody may be right. */
+    @Override
+    public int featureLevel() {
+      View view = view();
+      return view.revision() == 0 ? FeatureLevel.FIRST : view.cluster().featureLevel();
+    }
+
+    @Override
+    public @Nullable Status judge(NodeIdentity caller, boolean asManager) {
+      Node node = view().node(caller.node());
+      if (node == null) {
+        return manager.isLeading()
+            ? Status.PERMISSION_DENIED.withDescription(
+                "Permission denied: node " + caller.node() + " was removed from swarm")
+            : Status.UNAVAILABLE.withDescription("this manager does not know the caller yet");
+      }
+      boolean manages = caller.role() == NodeRole.MANAGER && node.role() == NodeRole.MANAGER;
+      return asManager && !manages
+          ? Status.PERMISSION_DENIED.withDescription(
+              "node " + caller.node() + " is a worker; only managers may do this")
+          : null;
+    }
+
+    @Override
+    public @Nullable Status broken() {
+      return manager
+          .store()
+          .failure()
+          .map(why -> Status.RESOURCE_EXHAUSTED.withDescription(why.getMessage()))
+          .orElse(null);
+    }
+  }
+}

@@ -1,0 +1,624 @@
+package io.swarm4j.node.internal;
+
+import io.swarm4j.NodeNetwork;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.dispatcher.LocalManagers;
+import io.swarm4j.event.AuditTrail;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.internal.assembly.WorkerHost;
+import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.internal.network.OwnPlane;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.node.internal.NodeDirectory.Memory;
+import io.swarm4j.node.internal.forwarding.Forwarder;
+import io.swarm4j.node.internal.forwarding.LeaderStreams;
+import io.swarm4j.node.internal.membership.Joining;
+import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.pki.Renewal;
+import io.swarm4j.node.internal.relay.HostDataPlane;
+import io.swarm4j.node.internal.relay.NetworkStateReceiver;
+import io.swarm4j.node.internal.rpc.DuplicateNodeException;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.KnownManagers;
+import io.swarm4j.node.internal.rpc.LeaderCalls;
+import io.swarm4j.node.internal.rpc.ManagerClient;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
+import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
+import io.swarm4j.node.internal.rpc.RemoteManagers;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.Trust;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Everything that runs in a process while it is a member of a swarm. */
+public final class MemberNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberNode.class);
+  private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration RENEW_LIMIT = Duration.ofSeconds(30);
+  private static final Duration ANNOUNCE_LIMIT = Duration.ofSeconds(60);
+  private static final Duration ANNOUNCE_RETRY = Duration.ofSeconds(1);
+
+  /** How long a manager that joins waits for the first word of the leader in its log. */
+  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
+
+  /** How long it may take to catch up once it is spoken to. */
+  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(10);
+
+  /** How long tasks may take to end once they are ended by force. */
+  private static final Duration LAST_STEPS = Duration.ofSeconds(2);
+
+  /** How long the only manager may take to lead before it looks for others. */
+  private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
+
+  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final NodeSettings settings;
+  private final NodeDirectory directory;
+  private final OwnCredentials own;
+  private final GrpcEventLoops connections;
+  private final Loop roles;
+  private final Loop agentLoop;
+  private final Loop watchLoop;
+  private final KnownManagers known;
+  private final ManagerClient client;
+  private final LeaderCalls calls;
+  private final String incarnation;
+  private final Renewal renewal;
+  private final AuditTrail audit;
+  private final Runtime runtime;
+  private final @Nullable HostDataPlane machine;
+  private final Agent agent;
+  private final WorkerPart worker;
+  private final FollowedState state = own(new FollowedState());
+  private final NetworkStateReceiver briefed = new NetworkStateReceiver(state);
+  private @Nullable AutoCloseable following;
+  private volatile @Nullable ManagerPart manager;
+  private volatile @Nullable Host host;
+  private volatile boolean closed;
+
+  /**
+   * Puts the parts together; {@link #start} lets them begin.
+   *
+   * @param memory what the node remembers of the swarm
+   */
+  public MemberNode(
+      NodeSettings settings, NodeDirectory directory, OwnCredentials own, Memory memory) {
+    this.settings = settings;
+    this.directory = directory;
+    this.own = own;
+    NodeNetwork network = settings.runtime().network();
+    String address = address(network, memory); // refuses before anything is open
+    Time time = settings.time();
+    String name = "swarm-" + settings.hostname();
+    Chance chance = time.newChance();
+    audit = new AuditTrail(time.now());
+    connections = own(new GrpcEventLoops(name + "-net", time));
+    roles = own(time.newLoop(name + "-role"));
+    agentLoop = own(time.newLoop(name + "-agent"));
+    watchLoop = own(time.newLoop(name + "-watch"));
+    known =
+        new KnownManagers(
+            memory.managers(),
+            addresses -> directory.update(present -> present.withManagers(addresses)));
+    incarnation = Long.toHexString(chance.nextLong());
+    client = own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
+    calls = own(new LeaderCalls(client, known, agentLoop, chance));
+    renewal = own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
+    RemoteManagers remote = new RemoteManagers(client, known, chance, this::hear);
+    runtime = newRuntime();
+    if (network != null) {
+      network.begin(own.credentials().identity().node(), state::view, state.feed());
+    }
+    machine =
+        network == null
+            ? HostDataPlane.of(settings, own, memory.managers(), state, this::managerNetwork)
+            : null;
+    if (machine != null) {
+      own(machine);
+    }
+    agent =
+        new Agent(
+            own.credentials().identity().node(),
+            address,
+            new CertifiedRuntime(
+                settings.hostname(),
+                settings.engineLabels(),
+                own::describe,
+                machine == null ? null : machine.relay(),
+                runtime),
+            agentLoop,
+            time.newChance(),
+            new Ways(remote),
+            names());
+    OwnTasks tasks = own(new OwnTasks(agent.node(), address, time));
+    agent.tell(tasks);
+    OwnPlane plane = new OwnPlane(settings.hostname(), network, state::view);
+    worker =
+        own(
+            new WorkerPart(
+                this::engineOptions, tasks, agent, runtime, plane, watchLoop, agentLoop, calls));
+  }
+
+  /** The runtime may not be fit for this machine: what is open by then is closed again. */
+  private Runtime newRuntime() {
+    try {
+      return settings
+          .runtime()
+          .create(
+              new NodeOptions(settings.hostname(), own.credentials().identity().role(), Map.of()),
+              settings.time(),
+              agentLoop);
+    } catch (RuntimeException unfit) {
+      resources.forEach(Closeables::quietly);
+      throw unfit;
+    }
+  }
+
+  private @Nullable ManagerNetwork managerNetwork() {
+    ManagerPart part = manager;
+    return part == null ? null : part.network();
+  }
+
+  /** Where the tasks of this node are reached. */
+  private String address(@Nullable NodeNetwork network, Memory memory) {
+    if (network != null) {
+      return network.address();
+    }
+    if (!memory.address().isEmpty()) {
+      return memory.address();
+    }
+    String named = settings.dataAddress();
+    return named != null ? named : Advertised.address(settings, 0).host();
+  }
+
+  private <T extends AutoCloseable> T own(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  /** Names are known where the state is: a worker asks the leader. */
+  private NameResolver names() {
+    return (name, networks) -> {
+      ManagerPart part = manager;
+      return part == null
+          ? Joining.awaitForTask(
+                  calls.call(NodeProtocol.RESOLVE, new Question(name, networks), RESOLVE_LIMIT))
+              .addresses()
+          : part.names().resolve(name, networks);
+    };
+  }
+
+  public NodeIdentity identity() {
+    return own.credentials().identity();
+  }
+
+  NodeCredentials credentials() {
+    return own.credentials();
+  }
+
+  /** Goes on as a manager, or begins to be one. Blocks while files are read. */
+  public synchronized ManagerPart manage(ManagerGroup group) {
+    if (closed) {
+      throw new UnavailableException("this node is closed");
+    }
+    ManagerPart part =
+        new ManagerPart(settings, own, group, incarnation, audit, machine, this::hear);
+    group.askForKeysBy(calls);
+    try {
+      part.listen(connections);
+      part.open();
+      directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
+    } catch (RuntimeException failed) {
+      Closeables.quietly(part);
+      throw failed;
+    }
+    manager = part;
+    Forwarder forwarder = part.forwarder(calls, new LeaderStreams(client, part::leader), client);
+    host =
+        new ProcessHost(
+            engineOptions(),
+            part.id(),
+            part.manager(),
+            watchLoop,
+            runtime,
+            forwarder,
+            part.network());
+    followOnceCaughtUp(part, forwarder);
+    return part;
+  }
+
+  /**
+   * Has the node's data plane go by the manager's state once that is the present one. Before, a
+   * manager reads in its log what was: networks that containers have would be taken from them.
+   */
+  private void followOnceCaughtUp(ManagerPart part, Forwarder forwarder) {
+    forwarder
+        .caughtUp()
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                roles.execute(() -> follow(part));
+              } else if (manager == part) {
+                roles.schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part, forwarder));
+              }
+            });
+  }
+
+  private synchronized void follow(ManagerPart part) {
+    if (manager == part) {
+      following = state.follow(part.manager().store(), watchLoop);
+    }
+  }
+
+  /**
+   * Waits until this manager has a vote.
+   *
+   * @throws UnavailableException if the leader does not let it take part, or does not reach it
+   */
+  public void takePart(ManagerPart part) {
+    Duration limit = SILENCE_LIMIT;
+    while (true) {
+      try {
+        Joining.await(announce(part, limit));
+        return;
+      } catch (UnavailableException late) {
+        if (calls.isClosed()) {
+          throw late;
+        }
+        if (limit.equals(CATCH_UP_LIMIT) || !part.isSpokenTo()) {
+          throw new UnavailableException(
+              "this node cannot be a manager at "
+                  + part.whereabouts().raft()
+                  + ", where other managers look for it: "
+                  + late.getMessage(),
+              late);
+        }
+        limit = CATCH_UP_LIMIT;
+      }
+    }
+  }
+
+  /** Asks the leader to let this manager take part, wherever it is now. */
+  private CompletionStage<Done> announce(ManagerPart part, Duration limit) {
+    return calls.call(NodeProtocol.MANAGE, part.whereabouts(), limit);
+  }
+
+  private void announceUntilHeard(ManagerPart part) {
+    if (part.manager().isLeading()) {
+      return; // it has written where it is found
+    }
+    announce(part, ANNOUNCE_LIMIT)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null || manager != part) {
+                return;
+              }
+              if (GrpcErrors.unwrap(failure) instanceof DuplicateNodeException twin) {
+                LOG.error("this manager takes no part: {}", twin.getMessage());
+                roles.execute(this::stopManaging);
+              } else {
+                LOG.warn(
+                    "this manager does not take part yet: {}",
+                    GrpcErrors.unwrap(failure).getMessage());
+                agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
+              }
+            });
+  }
+
+  private EngineOptions engineOptions() {
+    return EngineOptions.named(settings.hostname(), settings.time())
+        .cluster(settings.cluster())
+        .placement(settings.placement())
+        .dataDirectory(settings.directory())
+        .network(true)
+        .localhost(settings.publishOnLocalhost())
+        .access(settings.access())
+        .audit(audit)
+        .build();
+  }
+
+  /** Lets the agent look for a manager, and watches the certificate. */
+  public void start() {
+    renewal.start();
+    if (machine != null) {
+      machine.start();
+    }
+    ManagerPart part = manager;
+    if (part == null || !part.isOnlyManager() || part.manager().isLeading()) {
+      meet(part);
+      return;
+    }
+    CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
+    first.thenRun(() -> meet(part));
+    part.leads().thenRun(() -> agentLoop.execute(() -> first.complete(null)));
+    agentLoop.schedule(ALONE_LIMIT, () -> first.complete(null));
+  }
+
+  /** Looks for the leader, which the only manager is about to be itself. */
+  private void meet(@Nullable ManagerPart part) {
+    if (closed) {
+      return;
+    }
+    agent.start();
+    endDrain();
+    if (part != null) {
+      announceUntilHeard(part);
+    }
+  }
+
+  /** Asks for a certificate once more, and for what goes with the role. */
+  public void renewSoon() {
+    renewal.soon();
+  }
+
+  /** The networks that this node's tasks are on, and the one of published ports. */
+  public List<Network> networks() {
+    List<Network> known = new ArrayList<>(agent.networks());
+    Network ingress = NetworkLookup.ingress(state.view());
+    if (ingress != null && known.stream().noneMatch(each -> each.id().equals(ingress.id()))) {
+      known.add(ingress);
+    }
+    return known;
+  }
+
+  /** What keeps this node from doing its part; empty if nothing does. */
+  public List<String> troubles() {
+    List<String> found = new ArrayList<>();
+    ManagerPart part = manager;
+    if (part != null) {
+      part.manager().store().failure().ifPresent(why -> found.add(why.getMessage()));
+      if (part.leader() == null) {
+        found.add("no manager leads the swarm, as far as this one knows");
+      }
+    }
+    if (!agent.hasSession()) {
+      found.add("this node has no session with the manager that leads");
+    }
+    return found;
+  }
+
+  /** The part that makes this node a manager; null if it is a worker. */
+  public @Nullable ManagerPart manager() {
+    return manager;
+  }
+
+  /**
+   * What the facade stands on.
+   *
+   * @throws UnavailableException on a worker
+   */
+  public Host host() {
+    Host present = host;
+    if (present == null) {
+      throw WorkerHost.noManager();
+    }
+    return present;
+  }
+
+  /** The same as far as this node goes by itself: on a worker or without a leader, its tasks. */
+  public Host local() {
+    Host present = host;
+    ManagerPart part = manager;
+    return present == null || part == null || part.isLeaderless() ? worker.host() : present;
+  }
+
+  /** What it does for its own clients in any role. */
+  public WorkerPart worker() {
+    return worker;
+  }
+
+  /** Where managers are found, as far as this node knows. */
+  public List<String> managers() {
+    return known.all().stream().map(HostPort::toString).toList();
+  }
+
+  /** Takes in what a manager says beside the dispatcher, be it this process's own. */
+  private void hear(FromManager news) {
+    if (news instanceof FromManager.ManagersAre managers) {
+      agentLoop.execute(() -> known.set(managers.addresses()));
+    } else if (news instanceof FromManager.Trusts trusts) {
+      agentLoop.execute(() -> trust(trusts));
+    } else if (news instanceof FromManager.Reachable reachable) {
+      watchLoop.execute(() -> briefed.hear(reachable));
+    }
+  }
+
+  private void trust(FromManager.Trusts news) {
+    own.trust(new Trust(Certificates.parse(news.roots())));
+    if (news.renew()) {
+      renewal.soon();
+    }
+  }
+
+  /** What this node asks of the leader. */
+  public LeaderCalls calls() {
+    return calls;
+  }
+
+  private CompletionStage<Certified> askForCertificate(RenewRequest request) {
+    return calls.call(NodeProtocol.RENEW, request, RENEW_LIMIT);
+  }
+
+  private void renewed(NodeCredentials fresh, @Nullable Group group) {
+    roles.execute(
+        () -> {
+          if (group != null) {
+            promote(group);
+          } else if (manager != null) {
+            demote();
+          }
+        });
+    agent.disconnect(); // it comes back under the new certificate, and describes itself anew
+  }
+
+  private void promote(Group group) {
+    if (manager != null || closed || identity().role() != NodeRole.MANAGER) {
+      return;
+    }
+    try {
+      directory.clearLog(); // of an earlier time as a manager, under which it was removed
+      announceUntilHeard(manage(ManagerGroup.enter(settings, own, directory, group)));
+      LOG.info("this node is a manager now");
+    } catch (RuntimeException failed) {
+      if (closed) {
+        return;
+      }
+      LOG.warn("this node cannot be a manager yet, next try in {}", ANNOUNCE_RETRY, failed);
+      roles.schedule(ANNOUNCE_RETRY, () -> promote(group));
+    }
+  }
+
+  private void demote() {
+    stopManaging();
+    directory.clearLog();
+    directory.update(memory -> memory.withRaft("", Map.of()));
+    LOG.info("this node is a worker now");
+  }
+
+  /** Ends this node's tasks in good order, and its agent with them. */
+  public void endTasks(Duration limit) {
+    Duration most = limit.plus(LAST_STEPS);
+    try {
+      agent.retire(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException stubborn) {
+      LOG.warn("not all tasks have ended within {}", most);
+    } catch (InterruptedException hurry) {
+      Thread.currentThread().interrupt();
+    }
+    Closeables.quietly(agent);
+  }
+
+  private synchronized void stopManaging() {
+    ManagerPart part = manager;
+    Host facade = host;
+    manager = null;
+    host = null;
+    if (following != null) {
+      Closeables.quietly(following);
+      following = null;
+    }
+    if (facade != null) {
+      Closeables.quietly(facade);
+    }
+    if (part != null) {
+      Closeables.quietly(part);
+    }
+  }
+
+  /**
+   * Has this node's tasks moved to other nodes, and waits for that.
+   *
+   * @throws UnavailableException if no manager that leads is reached
+   */
+  public void drain(Duration limit) {
+    directory.saveDrained(true); // also if the answer is lost
+    Drained drained =
+        Joining.await(calls.call(NodeProtocol.DRAIN, new DrainRequest(true), LEAVE_LIMIT));
+    if (!drained.forItsStop()) {
+      directory.saveDrained(false);
+    }
+    if (drained.drained()) {
+      agent.idle(limit, Set.copyOf(drained.staying())).toCompletableFuture().join();
+    }
+  }
+
+  /** Asks for tasks again if this node was drained for its stop, until a manager hears it. */
+  private void endDrain() {
+    if (closed || !directory.isDrained()) {
+      return;
+    }
+    calls
+        .call(NodeProtocol.DRAIN, new DrainRequest(false), ANNOUNCE_LIMIT)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure == null) {
+                directory.saveDrained(false);
+              } else {
+                agentLoop.schedule(ANNOUNCE_RETRY, this::endDrain);
+              }
+            });
+  }
+
+  /** Tells the managers that this node will not come back. */
+  public CompletionStage<?> sayFarewell() {
+    return calls.call(NodeProtocol.LEAVE, new LeaveRequest("node has left the swarm"), LEAVE_LIMIT);
+  }
+
+  /** Stops tasks and connections, in good order. */
+  @Override
+  public void close() {
+    close(Host.CLOSE_LIMIT);
+  }
+
+  /**
+   * The same with a say in how long tasks may take to end.
+   *
+   * @param limit longest grace period of a task
+   */
+  public void close(Duration limit) {
+    closed = true;
+    endTasks(limit);
+    stopManaging();
+    while (!resources.isEmpty()) {
+      Closeables.quietly(resources.pop());
+    }
+  }
+
+  /** To the manager of this process if it leads, else over the network. */
+  private final class Ways implements Managers {
+    private final RemoteManagers remote;
+
+    Ways(RemoteManagers remote) {
+      this.remote = remote;
+    }
+
+    @Override
+    public Link connect(Consumer<ToNode> receiver, Runnable closed) {
+      ManagerPart part = manager;
+      return part != null && part.manager().isLeading()
+          ? new LocalManagers(part.manager().dispatcher()).connect(receiver, closed)
+          : remote.connect(receiver, closed);
+    }
+  }
+}

@@ -1,0 +1,59 @@
+package io.swarm4j.node.internal;
+
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.security.CertificateIssuer;
+import io.swarm4j.stream.AccessPolicy;
+import io.swarm4j.time.Time;
+import java.nio.file.Path;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What the builder of a node was told. */
+public record NodeSettings(
+    Path directory,
+    String hostname,
+    NodeAddresses addresses,
+    RuntimeFactory runtime,
+    Map<String, String> engineLabels,
+    ClusterSpec cluster,
+    PlacementOptions placement,
+    boolean publishOnLocalhost,
+    @Nullable CertificateIssuer externalAuthority,
+    AccessPolicy access,
+    Time time) {
+
+  public NodeSettings {
+    engineLabels = Map.copyOf(engineLabels);
+  }
+
+  public HostPort listen() {
+    return addresses.listen();
+  }
+
+  @Nullable HostPort advertise() {
+    return addresses.advertise();
+  }
+
+  public @Nullable String dataAddress() {
+    return addresses.dataAddress();
+  }
+
+  /** The same for a node that is elsewhere, or begins a swarm with other settings. */
+  public NodeSettings with(NodeAddresses others, ClusterSpec begun) {
+    return new NodeSettings(
+        directory,
+        hostname,
+        others,
+        runtime,
+        engineLabels,
+        begun,
+        placement,
+        publishOnLocalhost,
+        externalAuthority,
+        access,
+        time);
+  }
+}

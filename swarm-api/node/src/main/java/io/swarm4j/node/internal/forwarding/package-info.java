@@ -1,0 +1,8 @@
+/**
+ * <strong>Not API.</strong> Forwarding from a follower to the leader: writes, read barriers and
+ * task streams.
+ */
+@NullMarked
+package io.swarm4j.node.internal.forwarding;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,130 @@
+package io.swarm4j.node.internal.membership;
+
+import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.model.Authority;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.node.internal.ManagerPart;
+import io.swarm4j.node.internal.NodeDirectory.Memory;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.RootChange;
+import io.swarm4j.node.internal.pki.SwarmAuthority;
+import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
+import io.swarm4j.security.CertificateIssuer;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.Trust;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Ids;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a new swarm begins with.
+ *
+ * @param authority who vouches for its nodes
+ * @param credentials those of its first manager
+ */
+public record Bootstrap(NodeSettings settings, Authority authority, NodeCredentials credentials) {
+  private static final Logger LOG = LoggerFactory.getLogger(Bootstrap.class);
+
+  /**
+   * Makes an authority and the first manager's certificate. Blocks while an external authority is
+   * asked.
+   */
+  public static Bootstrap prepare(NodeSettings settings) {
+    return prepare(settings, settings.externalAuthority());
+  }
+
+  /** One that nobody is asked for, and that is not used. */
+  public static Bootstrap trial(NodeSettings settings) {
+    return prepare(settings, null);
+  }
+
+  private static Bootstrap prepare(NodeSettings settings, @Nullable CertificateIssuer external) {
+    Ids ids = new Ids(Chance.secure());
+    NodeIdentity identity = new NodeIdentity(ids.node(), NodeRole.MANAGER, ids.cluster());
+    KeyPair pair = CertificateAuthority.newKey();
+    X509Certificate root;
+    Payload key;
+    List<X509Certificate> chain;
+    if (external == null) {
+      CertificateAuthority own = CertificateAuthority.create(settings.time());
+      root = own.root();
+      key = new Payload(own.key().getEncoded());
+      chain = own.certify(pair.getPublic(), identity, settings.cluster().certificateExpiry());
+    } else {
+      byte[] request = CertificateAuthority.request(pair);
+      chain =
+          SwarmAuthority.ask(external, request, identity, settings.cluster().certificateExpiry());
+      root = chain.get(chain.size() - 1);
+      key = new Payload(new byte[0]);
+    }
+    return new Bootstrap(
+        settings,
+        new Authority(Certificates.pem(List.of(root)), key, RootChange.newSecrets(), null),
+        new NodeCredentials(pair.getPrivate(), chain, new Trust(List.of(root))));
+  }
+
+  /** Writes the swarm's first state; returns what the node is to remember. Blocks. */
+  public Memory writeFirstState(ManagerPart part, ProcessHost host, Availability availability) {
+    host.join(part.leads());
+    NodeIdentity identity = credentials.identity();
+    AddressPlan plan = part.network().plan();
+    tellUnusedPools(plan);
+    String address = plan.isLeased() ? plan.nodeAddress(1) : "";
+    Cluster cluster =
+        new Cluster(identity.cluster(), Meta.NEW, settings.cluster(), authority, null);
+    host.join(
+        host.submit(
+            tx -> {
+              plan.bootstrap(tx, part.manager().control().ids(), host.locked(cluster));
+              Node first = firstNode(identity.node(), settings, address, part.whereabouts());
+              return tx.put(first.withSpec(first.spec().withAvailability(availability)));
+            }));
+    String raft = part.whereabouts().raft();
+    return new Memory(settings.hostname(), address, List.of(part.address().toString()))
+        .withRaft(raft, Map.of(identity.node().toString(), raft));
+  }
+
+  private void tellUnusedPools(AddressPlan plan) {
+    List<Subnet> pools = settings.cluster().addressPools();
+    if (plan.isLeased() && !pools.equals(ClusterSpec.DEFAULT.addressPools())) {
+      LOG.warn(
+          "the address pools {} have no effect: the networks of this node have loopback addresses,"
+              + " which meet no others",
+          pools);
+    }
+  }
+
+  /** The record of the first manager. */
+  static Node firstNode(NodeId id, NodeSettings settings, String address, ManageRequest api) {
+    return new Node(
+        id,
+        Meta.NEW,
+        NodeSpec.of(NodeRole.MANAGER),
+        NodeDescription.UNKNOWN.withHostname(settings.hostname()),
+        new NodeStatus(NodeState.UNKNOWN, "not seen yet", address, settings.time().now()),
+        NodeRole.MANAGER,
+        new Node.ManagerStatus(true, true, api.address(), api.raft()));
+  }
+}

@@ -1,0 +1,173 @@
+package io.swarm4j.node.internal.membership;
+
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.KnownManagers;
+import io.swarm4j.node.internal.rpc.LeaderCalls;
+import io.swarm4j.node.internal.rpc.ManagerClient;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
+import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.security.JoinToken;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.Trust;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** How a node that knows a token and an address becomes a member. Blocks. */
+public final class Joining {
+  private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+
+  /** As long as Docker waits. */
+  private static final Duration LIMIT = Duration.ofSeconds(20);
+
+  private static final Duration TAKE_BACK_LIMIT = Duration.ofSeconds(5);
+
+  private Joining() {}
+
+  /** A membership. */
+  public record Result(
+      NodeCredentials credentials, String address, List<String> managers, @Nullable Group group) {}
+
+  /**
+   * Asks to be admitted.
+   *
+   * @param underWay gets the calls, which end when they are closed
+   */
+  public static Result join(
+      NodeSettings settings,
+      JoinToken token,
+      List<HostPort> managers,
+      @Nullable NodeRole role,
+      Availability availability,
+      Consumer<LeaderCalls> underWay) {
+    Time time = settings.time();
+    KeyPair pair = CertificateAuthority.newKey();
+    JoinRequest request =
+        new JoinRequest(
+            token.secret(),
+            new Payload(CertificateAuthority.request(pair)),
+            settings.hostname(),
+            role,
+            availability);
+    Admission admission =
+        call(
+            settings,
+            NodeTls.joining(token, time),
+            known(managers),
+            underWay,
+            calls -> calls.call(NodeProtocol.JOIN, request, LIMIT));
+    Result joined =
+        new Result(
+            new NodeCredentials(
+                pair.getPrivate(),
+                Certificates.parse(admission.certified().chain()),
+                new Trust(Certificates.parse(admission.certified().roots()))),
+            admission.address(),
+            admission.managers(),
+            admission.certified().group());
+    if (admission.availability() != availability) {
+      takeBack(settings, joined);
+      throw new ConflictException(
+          "this node cannot join with the availability "
+              + availability.name().toLowerCase(Locale.ROOT)
+              + ": the leader has an earlier version, which admits every node as active. Upgrade"
+              + " the managers, or change the availability when the node has joined");
+    }
+    return joined;
+  }
+
+  /** Tells the managers that a node which they admitted does not come. */
+  public static void takeBack(NodeSettings settings, Result joined) {
+    LeaveRequest request = new LeaveRequest("node has failed to join");
+    try {
+      Done done =
+          call(
+              settings,
+              NodeTls.client(joined::credentials, settings.time()),
+              joined.managers(),
+              calls -> {},
+              calls -> calls.call(NodeProtocol.LEAVE, request, TAKE_BACK_LIMIT));
+      LOG.debug("taken back with revision {}", done.revision());
+    } catch (RuntimeException unheard) {
+      LOG.warn(
+          "no manager heard that this node did not join; remove it there: {}",
+          unheard.getMessage());
+    }
+  }
+
+  private static List<String> known(List<HostPort> managers) {
+    return managers.stream().map(HostPort::toString).toList();
+  }
+
+  private static <A> A call(
+      NodeSettings settings,
+      Supplier<SslContext> tls,
+      List<String> managers,
+      Consumer<LeaderCalls> underWay,
+      Function<LeaderCalls, CompletionStage<A>> call) {
+    Time time = settings.time();
+    String name = "swarm-" + settings.hostname();
+    try (GrpcEventLoops connections = new GrpcEventLoops(name + "-join", time);
+        Loop loop = time.newLoop(name + "-joining");
+        ManagerClient client = new ManagerClient(tls, connections, "");
+        LeaderCalls calls =
+            new LeaderCalls(
+                client, new KnownManagers(managers, news -> {}), loop, time.newChance())) {
+      underWay.accept(calls);
+      return await(call.apply(calls));
+    }
+  }
+
+  /** What a stage ends with, or the reason that it fails with. */
+  public static <A> A await(CompletionStage<A> stage) {
+    try {
+      return stage.toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      if (GrpcErrors.unwrap(failed) instanceof RuntimeException reason) {
+        throw reason;
+      }
+      throw new UnavailableException("the swarm could not be joined", failed);
+    }
+  }
+
+  /** The same for the thread of a task, which waits no longer once it is interrupted. */
+  public static <A> A awaitForTask(CompletionStage<A> stage) {
+    CountDownLatch over = new CountDownLatch(1);
+    stage.whenComplete((value, failure) -> over.countDown());
+    try {
+      over.await();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while a manager was asked", stop);
+    }
+    return await(stage);
+  }
+}

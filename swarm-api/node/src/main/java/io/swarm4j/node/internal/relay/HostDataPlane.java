@@ -1,0 +1,322 @@
+package io.swarm4j.node.internal.relay;
+
+import io.swarm4j.internal.network.LeaderNetwork;
+import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription.Relay;
+import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.Neighbours;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.endpoint.EndpointTable;
+import io.swarm4j.network.ports.PortKey;
+import io.swarm4j.node.internal.Advertised;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.relay.RelayClient.Place;
+import io.swarm4j.node.internal.relay.RelayPeers.Peer;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This machine as one of several that carry a swarm's networks in user space.
+ *
+ * <p>The tasks have addresses of the loopback network, which each machine has for itself. So one
+ * process of each machine listens on the addresses of the tasks that are elsewhere, and the nodes
+ * there carry the connections on to them. Where the leader does not do so already, that process
+ * also opens virtual addresses and published ports.
+ */
+public final class HostDataPlane implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HostDataPlane.class);
+
+  /** How often to look whether anything is to be done; less than a client waits. */
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
+  /** The relay's port comes after those for nodes and for the managers' log. */
+  private static final int PORTS_BEFORE = 2;
+
+  private final String name;
+  private final String id;
+  private final boolean localhost;
+  private final Time time;
+  private final FollowedState state;
+  private final Supplier<@Nullable ManagerNetwork> managers;
+  private final List<Ip> outside;
+  private final GrpcEventLoops connections;
+  private final RelayServer server;
+  private final RelayClient client;
+  private final String address;
+  private final Loop loop;
+  private View seen = View.EMPTY;
+  private boolean carried;
+  private boolean warned;
+  private AddressPlan plan = AddressPlan.none();
+  private volatile @Nullable UserSpacePlane plane;
+
+  private HostDataPlane(
+      NodeSettings settings,
+      String host,
+      OwnCredentials own,
+      FollowedState state,
+      Supplier<@Nullable ManagerNetwork> managers) {
+    this.name = settings.hostname();
+    this.id = machine();
+    this.localhost = settings.publishOnLocalhost();
+    this.time = settings.time();
+    this.state = state;
+    this.managers = managers;
+    this.outside = localhost ? ownAddress(host) : List.of();
+    this.connections = new GrpcEventLoops("swarm-" + name + "-relay", time);
+    try {
+      this.server = listen(settings, own, state, connections);
+    } catch (RuntimeException refused) {
+      connections.close();
+      throw refused;
+    }
+    this.address = new HostPort(host, server.port()).toString();
+    this.loop = time.newLoop("swarm-" + name + "-machine");
+    this.client = new RelayClient(own, connections, time, loop);
+  }
+
+  /**
+   * The machine of a node that others reach from elsewhere; null for one that is at a loopback
+   * address, and whose swarm therefore has no other machine.
+   *
+   * @param known where managers are found
+   * @param state what the node knows of the swarm
+   * @param managers gives the network of the manager in this process, if there is one
+   */
+  public static @Nullable HostDataPlane of(
+      NodeSettings settings,
+      OwnCredentials own,
+      List<String> known,
+      FollowedState state,
+      Supplier<@Nullable ManagerNetwork> managers) {
+    try {
+      String host = address(settings, known);
+      return machine().isEmpty() || InetAddress.getByName(host).isLoopbackAddress()
+          ? null
+          : new HostDataPlane(settings, host, own, state, managers);
+    } catch (SwarmException | IOException unfit) {
+      LOG.warn(
+          "tasks on other machines and those of this node cannot reach each other: {}",
+          unfit.getMessage());
+      return null;
+    }
+  }
+
+  /** Where others find this node; of several addresses the one that leads to the managers. */
+  private static String address(NodeSettings settings, List<String> known) throws IOException {
+    try {
+      return Advertised.address(settings, 0).host();
+    } catch (InvalidSpecException several) {
+      if (known.isEmpty()) {
+        throw several;
+      }
+      try (DatagramSocket route = new DatagramSocket()) {
+        route.connect(HostPort.parse(known.get(0)).resolve()); // which sends nothing
+        return route.getLocalAddress().getHostAddress();
+      }
+    }
+  }
+
+  /** Tells loopback networks apart; empty where that is not known. */
+  private static String machine() {
+    try {
+      return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
+          + "/"
+          + Files.readSymbolicLink(Path.of("/proc/self/ns/net"));
+    } catch (IOException | UnsupportedOperationException unknown) {
+      return "";
+    }
+  }
+
+  /** None if other machines know this one by an address that it does not have itself. */
+  private static List<Ip> ownAddress(String host) {
+    try {
+      InetAddress address = InetAddress.getByName(host);
+      return NetworkInterface.getByInetAddress(address) == null
+          ? List.of()
+          : List.of(Ip.of(address));
+    } catch (IOException unknown) {
+      return List.of();
+    }
+  }
+
+  private static RelayServer listen(
+      NodeSettings settings, OwnCredentials own, FollowedState state, GrpcEventLoops connections) {
+    HostPort nodes = settings.listen();
+    int usual = nodes.port() == 0 ? 0 : nodes.port() + PORTS_BEFORE;
+    try {
+      return new RelayServer(
+          nodes.withPort(usual).resolve(), own, state::view, connections, settings.time());
+    } catch (UnavailableException taken) {
+      RelayServer other =
+          new RelayServer(
+              nodes.withPort(0).resolve(), own, state::view, connections, settings.time());
+      LOG.info("port {} is taken: other machines reach tasks at {}", usual, other.port());
+      return other;
+    }
+  }
+
+  /** How other machines reach the tasks of this node. */
+  public Relay relay() {
+    return new Relay(address, id);
+  }
+
+  /** What the data plane of this machine has to know of the others. */
+  public Neighbours neighbours() {
+    return new Neighbours(outside, this::isElsewhere);
+  }
+
+  /**
+   * What carries the traffic of this machine since another one led; null if that is not done here.
+   */
+  public @Nullable UserSpacePlane plane() {
+    return plane;
+  }
+
+  private boolean isElsewhere(Node node) {
+    Relay relay = node.description().relay();
+    return relay != null && !relay.machine().equals(id);
+  }
+
+  public void start() {
+    loop.execute(this::look);
+  }
+
+  private void look() {
+    loop.schedule(PERIOD, this::look);
+    View view = state.view();
+    boolean byManager = managers.get() instanceof LeaderNetwork own && own.isCarrying();
+    if (plane == null && !byManager && isLedFromElsewhere(view)) {
+      carry(view);
+    }
+    boolean carries = plane != null || byManager;
+    if (view != seen || carries != carried) {
+      seen = view;
+      carried = carries;
+      client.listen(carries ? places(view) : Set.of());
+    }
+  }
+
+  /** Whether there is a leader, and on another machine. */
+  private boolean isLedFromElsewhere(View view) {
+    return view.nodes().stream()
+        .anyMatch(node -> node.manager() != null && node.manager().leader() && isElsewhere(node));
+  }
+
+  private void carry(View view) {
+    Network ingress = NetworkLookup.ingress(view);
+    if (ingress == null || ingress.spec().pools().isEmpty()) {
+      return;
+    }
+    try {
+      plan = AddressPlan.lease(name, time, ingress);
+    } catch (SwarmException taken) {
+      if (!warned && isAlone(view)) {
+        warned = true;
+        LOG.warn("this machine does not carry the swarm's network: {}", taken.getMessage());
+      }
+      return;
+    }
+    plane =
+        UserSpacePlane.following(
+            state::view,
+            state.feed(),
+            name + "-machine",
+            time,
+            new MachineAddresses(localhost, plan::holds, null, neighbours()),
+            new Discovery(state::view, plan::holds));
+  }
+
+  /** Whether no other process of this swarm is on this machine. */
+  private boolean isAlone(View view) {
+    return view.nodes().stream()
+            .map(node -> node.description().relay())
+            .filter(relay -> relay != null && relay.machine().equals(id))
+            .count()
+        <= 1;
+  }
+
+  /** Where tasks of other machines listen. */
+  private Set<Place> places(View view) {
+    Set<Place> places = new HashSet<>();
+    for (Node node : view.nodes()) {
+      Relay relay = node.description().relay();
+      HostPort address = relay != null && isElsewhere(node) ? parse(relay.address()) : null;
+      if (address != null) {
+        Peer peer = new Peer(node.id(), address);
+        view.tasksOn(node.id()).forEach(task -> add(view, peer, task, places));
+      }
+    }
+    return places;
+  }
+
+  /** Null for what is no address: a node that says so must not keep the others apart. */
+  private static @Nullable HostPort parse(String address) {
+    try {
+      return HostPort.parse(address);
+    } catch (InvalidSpecException malformed) {
+      LOG.debug("tasks of another machine are not reached: {}", malformed.getMessage());
+      return null;
+    }
+  }
+
+  private static void add(View view, Peer peer, Task task, Set<Place> places) {
+    Service service = view.service(task.serviceId());
+    if (service == null || task.state() != TaskState.RUNNING) {
+      return;
+    }
+    for (PortKey port : EndpointTable.ports(service, task)) {
+      for (Attachment attachment : task.attachments()) {
+        if (port.protocol() == Protocol.TCP && AddressPlan.isLoopback(attachment.address())) {
+          places.add(new Place(peer, task.id(), attachment.address(), port.port()));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    client.close();
+    server.close();
+    connections.close();
+    UserSpacePlane open = plane;
+    if (open != null) {
+      open.close();
+    }
+    plan.close();
+  }
+}

@@ -1,0 +1,173 @@
+package io.swarm4j.node.internal.relay;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Endpoint;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.ManagerStatus;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.ServiceSpecBuilder;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskHealth;
+import io.swarm4j.model.TaskSpecBuilder;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import java.time.Instant;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Objects of the state with what data planes need of them, and nothing else: no commands or
+ * variables, no labels of users but those in host names, and nothing that changes while the traffic
+ * stays as it is.
+ *
+ * <p>Remembers what it has made. Not thread-safe.
+ */
+public final class NetworkStateProjection {
+  /** The labels that data planes read. */
+  private static final List<String> LABELS = List.of("swarm4j.lb.", "swarm4j.dns.");
+
+  private static final ManagerStatus LEADER = new ManagerStatus(true, true, "");
+
+  private static final ContainerSpec NO_PROGRAM = ContainerSpec.of("none");
+
+  private final IdentityHashMap<StoreObject, StoreObject> made = new IdentityHashMap<>();
+
+  /** The excerpt of an object. */
+  StoreObject of(StoreObject object) {
+    return made.computeIfAbsent(object, NetworkStateProjection::make);
+  }
+
+  private static StoreObject make(StoreObject object) {
+    if (object instanceof Task task) {
+      return task(task);
+    } else if (object instanceof Service service) {
+      return service(service);
+    } else if (object instanceof Node node) {
+      return node(node);
+    } else if (object instanceof Network network) {
+      return network.withMeta(Meta.NEW);
+    }
+    throw new IllegalArgumentException("no data plane needs " + object.id());
+  }
+
+  /** The swarm with the port of its overlays, and what encrypts them if a node is on such a one. */
+  static Cluster cluster(Cluster cluster, boolean encrypted) {
+    ClusterSpec spec = ClusterSpec.DEFAULT.withDataPathPort(cluster.spec().dataPathPort());
+    return new Cluster(cluster.id(), Meta.NEW, spec)
+        .withOverlayKeys(encrypted ? cluster.overlayKeys() : List.of())
+        .withFeatureLevel(cluster.featureLevel());
+  }
+
+  private static Node node(Node node) {
+    NodeStatus status = node.status();
+    return new Node(
+        node.id(),
+        Meta.NEW,
+        NodeSpec.of(NodeRole.WORKER),
+        description(node.description()),
+        new NodeStatus(status.state(), "", status.address(), Instant.EPOCH),
+        NodeRole.WORKER,
+        node.manager() != null && node.manager().leader() ? LEADER : null,
+        node.attachments());
+  }
+
+  private static NodeDescription description(NodeDescription told) {
+    NodeDescription name =
+        NodeDescription.UNKNOWN.withHostname(told.hostname()).withPlatform(told.platform());
+    NodeDescription.Relay relay = told.relay();
+    return relay == null ? name : name.withRelay(relay);
+  }
+
+  private static Service service(Service service) {
+    return new Service(
+        service.id(),
+        Meta.NEW,
+        spec(service.spec()),
+        service.specVersion(),
+        service.history().stream()
+            .map(each -> new SpecRevision(each.version(), spec(each.spec())))
+            .toList(),
+        0,
+        service.isRemoved() ? Endpoint.NONE : service.endpoint(),
+        null,
+        null,
+        service.removed(),
+        List.of());
+  }
+
+  private static ServiceSpec spec(ServiceSpec spec) {
+    Map<String, String> labels = new TreeMap<>(spec.labels());
+    String hostname = spec.task().container().hostname();
+    labels
+        .keySet()
+        .removeIf(key -> !isNamedIn(hostname, key) && LABELS.stream().noneMatch(key::startsWith));
+    return ServiceSpecBuilder.builder()
+        .name(spec.name())
+        .labels(labels)
+        .task(
+            TaskSpecBuilder.builder()
+                .container(container(spec.task().container()))
+                .networks(spec.task().networks())
+                .build())
+        .endpoint(spec.endpoint())
+        .build();
+  }
+
+  private static boolean isNamedIn(@Nullable String template, String label) {
+    return template != null && template.contains("Labels") && template.contains(label);
+  }
+
+  private static ContainerSpec container(ContainerSpec told) {
+    ContainerSpec ports = NO_PROGRAM.withExposedPorts(told.exposedPorts());
+    String hostname = told.hostname();
+    ContainerSpec named = hostname == null ? ports : ports.withHostname(hostname);
+    ContainerSpec.DnsConfig dns = told.dns();
+    return dns == null ? named : named.withDns(dns);
+  }
+
+  private static Task task(Task task) {
+    return new Task(
+        task.id(),
+        Meta.NEW,
+        task.serviceId(),
+        task.specVersion(),
+        task.slot(),
+        task.nodeId(),
+        task.desiredState(),
+        status(task.status()),
+        task.attachments(),
+        List.of(),
+        0,
+        0);
+  }
+
+  private static TaskStatus status(TaskStatus status) {
+    ContainerStatus container = status.container();
+    boolean ready = status.health() == null || status.health().ready();
+    return new TaskStatus(
+        status.state(),
+        Instant.EPOCH,
+        "",
+        "",
+        status.reason() instanceof Reason.NodeLost lost ? lost : null,
+        container == null
+            ? null
+            : new ContainerStatus("", 0, null, container.exposedPorts(), container.address()),
+        ready ? null : TaskHealth.STARTING);
+  }
+}

@@ -1,0 +1,198 @@
+package io.swarm4j.node.internal.relay;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.ipam.Holdings;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.State;
+import io.swarm4j.store.View;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the data plane of one worker what it needs to know: where nodes are, which services have
+ * published ports, and who is on the networks of the worker's own tasks.
+ *
+ * <p>Belongs to the manager's loop.
+ */
+public final class NetworkStatePublisher {
+  /** Objects in one message: far less than a message may hold. */
+  private static final int PART = 2000;
+
+  private final NodeId node;
+  private final Consumer<Reachable> worker;
+  private Set<NetworkId> networks = Set.of();
+  private boolean encrypted;
+  private boolean begun;
+
+  /**
+   * Says nothing before {@link #begin}.
+   *
+   * @param worker gets what is said
+   */
+  public NetworkStatePublisher(NodeId node, Consumer<Reachable> worker) {
+    this.node = node;
+    this.worker = worker;
+  }
+
+  /** Tells everything anew, if the worker has any use for it. */
+  public void begin(View view, NetworkStateProjection excerpts) {
+    begun = isWanted(view);
+    if (!begun) {
+      return;
+    }
+    networks = networks(view);
+    encrypted = isEncrypted(view);
+    List<StoreObject> all = new ArrayList<>();
+    all.add(NetworkStateProjection.cluster(view.cluster(), encrypted));
+    view.nodes().forEach(each -> all.add(excerpts.of(each)));
+    view.networks().stream().filter(this::concerns).map(excerpts::of).forEach(all::add);
+    for (Service service : view.services()) {
+      if (concerns(service, view)) {
+        all.add(excerpts.of(service));
+        view.tasksOf(service.id()).stream()
+            .filter(NetworkStatePublisher::hasAddress)
+            .map(excerpts::of)
+            .forEach(all::add);
+      }
+    }
+    for (int from = 0; from < all.size(); from += PART) {
+      int to = Math.min(all.size(), from + PART);
+      List<StoreObject> part = List.copyOf(all.subList(from, to));
+      worker.accept(new Reachable(view.revision(), true, to < all.size(), part, List.of()));
+    }
+  }
+
+  /**
+   * Whether the worker has a data plane of its own. In user space that takes a machine which others
+   * reach: to tell each of thousands of nodes of one machine about all others would keep a leader
+   * busy.
+   */
+  private boolean isWanted(State state) {
+    Node own = state.node(node);
+    return own != null
+        && (own.description().relay() != null || AddressPlan.overlays(state).isEmpty());
+  }
+
+  /** Tells what a commit has changed, if that is of importance to the worker. */
+  public void follow(Commit commit, NetworkStateProjection excerpts) {
+    if (!begun || isElsewhere(commit)) {
+      begin(commit.after(), excerpts);
+      return;
+    }
+    List<StoreObject> puts = new ArrayList<>();
+    List<Id> deletes = new ArrayList<>();
+    for (Change change : commit.changes()) {
+      StoreObject before = told(change.before(), commit.before(), excerpts);
+      StoreObject after = told(change.after(), commit.after(), excerpts);
+      if (after != null && !after.equals(before)) {
+        puts.add(after);
+      } else if (after == null && before != null) {
+        deletes.add(before.id());
+      }
+    }
+    if (!puts.isEmpty() || !deletes.isEmpty()) {
+      worker.accept(new Reachable(commit.revision(), false, false, puts, deletes));
+    }
+  }
+
+  /** Whether other services concern the worker from now on than did until now. */
+  private boolean isElsewhere(Commit commit) {
+    boolean own = false;
+    for (Change change : commit.changes()) {
+      if (change.latest() instanceof Task task) {
+        own |= node.equals(task.nodeId());
+      } else if (change.before() instanceof Service before
+          && change.after() instanceof Service after
+          && concerns(before, commit.before()) != concerns(after, commit.after())) {
+        return true;
+      }
+    }
+    return own && !networks(commit.after()).equals(networks);
+  }
+
+  private Set<NetworkId> networks(State state) {
+    Set<NetworkId> found = new TreeSet<>();
+    for (Task task : state.tasksOn(node)) {
+      if (hasAddress(task)) {
+        task.attachments().stream().map(Attachment::network).forEach(found::add);
+      }
+    }
+    Network ingress = NetworkLookup.ingress(state);
+    if (ingress != null) {
+      found.add(ingress.id());
+    }
+    return found;
+  }
+
+  private boolean isEncrypted(State state) {
+    return networks.stream()
+        .map(state::network)
+        .anyMatch(network -> network != null && network.spec().encrypted());
+  }
+
+  /** What the worker knows of an object; null if nothing. */
+  private @Nullable StoreObject told(
+      @Nullable StoreObject object, State state, NetworkStateProjection excerpts) {
+    if (object instanceof Cluster cluster) {
+      return NetworkStateProjection.cluster(cluster, encrypted);
+    }
+    boolean known =
+        object instanceof Node
+            || (object instanceof Network network && concerns(network))
+            || (object instanceof Service service && concerns(service, state))
+            || (object instanceof Task task && hasAddress(task) && concerns(task, state));
+    return known ? excerpts.of(Objects.requireNonNull(object)) : null;
+  }
+
+  private boolean concerns(Network network) {
+    return network.spec().ingress() || networks.contains(network.id());
+  }
+
+  private boolean concerns(Task task, State state) {
+    Service service = state.service(task.serviceId());
+    return service != null && concerns(service, state);
+  }
+
+  private boolean concerns(Service service, State state) {
+    return !service.endpoint().ports().isEmpty()
+        || isOnOwn(service.spec(), state)
+        || service.history().stream()
+            .map(SpecRevision::spec)
+            .anyMatch(earlier -> isOnOwn(earlier, state));
+  }
+
+  private boolean isOnOwn(ServiceSpec spec, State state) {
+    for (NetworkAttachmentSpec wish : spec.task().networks()) {
+      Network network = NetworkLookup.find(state, wish.network());
+      if (network != null && networks.contains(network.id())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasAddress(Task task) {
+    return task.nodeId() != null && !task.attachments().isEmpty() && Holdings.isHolder(task);
+  }
+}

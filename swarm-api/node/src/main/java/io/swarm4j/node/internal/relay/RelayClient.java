@@ -1,0 +1,338 @@
+package io.swarm4j.node.internal.relay;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.relay.RelayPeers.Peer;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.Versions;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Listens on the addresses of tasks on other machines, as these would here, and has their nodes
+ * carry the connections on. Where a task or its node does not accept connections, nobody listens,
+ * so that a balancer tries another one.
+ *
+ * <p>Belongs to a loop, but for {@link #close}.
+ */
+final class RelayClient implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayClient.class);
+  private static final long PROBE_SECONDS = 5;
+
+  /** How soon a task is asked again that did not accept; twice as late each time, to the most. */
+  private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
+
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+  private final GrpcEventLoops connections;
+  private final Loop loop;
+  private final RelayPeers peers;
+  private final Map<Place, Mirror> mirrors = new HashMap<>();
+
+  /** A port of a task there. */
+  record Place(Peer peer, TaskId task, Ip address, int port) {
+    @Override
+    public String toString() {
+      return address + ":" + port;
+    }
+  }
+
+  RelayClient(OwnCredentials own, GrpcEventLoops connections, Time time, Loop loop) {
+    this.connections = connections;
+    this.loop = loop;
+    this.peers =
+        new RelayPeers(
+            own,
+            connections,
+            time,
+            loop,
+            peer -> atAll(peer, Mirror::refused),
+            peer -> atAll(peer, Mirror::probe));
+    peers.start();
+  }
+
+  private void atAll(Peer peer, Consumer<Mirror> action) {
+    List.copyOf(mirrors.values()).stream()
+        .filter(mirror -> mirror.place.peer().equals(peer))
+        .forEach(action);
+  }
+
+  /** Listens there and nowhere else from now on; connections that are open stay. */
+  void listen(Set<Place> places) {
+    mirrors
+        .values()
+        .removeIf(
+            mirror -> {
+              boolean gone = !places.contains(mirror.place);
+              if (gone) {
+                mirror.end();
+              }
+              return gone;
+            });
+    peers.call(places.stream().map(Place::peer).collect(Collectors.toSet()));
+    for (Place place : places) {
+      if (!mirrors.containsKey(place)) {
+        Mirror mirror = new Mirror(place);
+        mirrors.put(place, mirror);
+        mirror.probe();
+      }
+    }
+  }
+
+  static Metadata headers(Place place) {
+    Metadata headers = new Metadata();
+    headers.put(NodeProtocol.VERSIONS, Versions.OWN.toString());
+    headers.put(RelayProtocol.TASK, place.task().toString());
+    headers.put(RelayProtocol.PLACE, place.toString());
+    return headers;
+  }
+
+  /** Ends all connections; once the loop has ended. */
+  @Override
+  public void close() {
+    mirrors.values().forEach(Mirror::end);
+    peers.close();
+  }
+
+  /** A task's port as this machine sees it. */
+  private final class Mirror {
+    private final Place place;
+    private @Nullable Channel listener;
+    private Duration pause = FIRST_PAUSE;
+    private boolean probing;
+    private boolean warned;
+    private boolean ended;
+
+    Mirror(Place place) {
+      this.place = place;
+    }
+
+    /** Asks the node whether the task accepts connections, until it does. */
+    void probe() {
+      if (!probing) {
+        probing = true;
+        ask();
+      }
+    }
+
+    private void ask() {
+      ManagedChannel channel = peers.to(place.peer());
+      if (ended || channel == null) {
+        return;
+      }
+      ClientCall<byte[], byte[]> call =
+          channel.newCall(
+              RelayProtocol.CONNECT,
+              CallOptions.DEFAULT.withDeadlineAfter(PROBE_SECONDS, TimeUnit.SECONDS));
+      Metadata headers = headers(place);
+      headers.put(RelayProtocol.PROBE, "true");
+      call.start(
+          new ClientCall.Listener<>() {
+            @Override
+            public void onClose(Status status, Metadata trailers) {
+              loop.execute(() -> probed(channel, status));
+            }
+          },
+          headers);
+      call.halfClose();
+      call.request(1);
+    }
+
+    private void probed(ManagedChannel asked, Status status) {
+      if (ended) {
+        return;
+      }
+      if (peers.to(place.peer()) != asked) {
+        ask(); // the node is called in another way by now
+      } else if (status.isOk()) {
+        probing = false;
+        pause = FIRST_PAUSE;
+        peers.watch(place.peer(), asked);
+        if (listener == null) {
+          bind();
+        }
+      } else {
+        LOG.debug("{} on another machine accepts no connection: {}", place, status);
+        stopListening();
+        askLater();
+      }
+    }
+
+    private void askLater() {
+      loop.schedule(pause, this::ask);
+      Duration longer = pause.multipliedBy(2);
+      pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+    }
+
+    private void bind() {
+      ChannelFuture binding =
+          new ServerBootstrap()
+              .group(connections.group())
+              .channel(connections.listening())
+              .option(ChannelOption.SO_REUSEADDR, true)
+              .childOption(ChannelOption.AUTO_READ, false)
+              .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+              .childOption(ChannelOption.TCP_NODELAY, true)
+              .childHandler(
+                  new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel socket) {
+                      carry(socket);
+                    }
+                  })
+              .bind(new InetSocketAddress(place.address().toInetAddress(), place.port()));
+      Channel opened = binding.channel();
+      listener = opened;
+      var unused =
+          binding.addListener(
+              done -> {
+                if (!done.isSuccess()) {
+                  loop.execute(() -> unbound(opened, done.cause()));
+                }
+              });
+    }
+
+    private void unbound(Channel failed, Throwable cause) {
+      if (listener != failed) {
+        return; // it was closed before it was open
+      }
+      listener = null;
+      if (!warned) {
+        warned = true;
+        LOG.warn("a task on another machine is not reached at {}: {}", place, cause.getMessage());
+      }
+      pause = LONGEST_PAUSE;
+      if (!probing) {
+        probing = true;
+        askLater();
+      }
+    }
+
+    /** The task, or its node, has not accepted a connection. */
+    void refused() {
+      if (listener != null) {
+        stopListening();
+        probe();
+      }
+    }
+
+    private void stopListening() {
+      Channel open = listener;
+      listener = null;
+      if (open != null) {
+        RelayedConnection.close(open);
+      }
+    }
+
+    void end() {
+      ended = true;
+      stopListening();
+    }
+
+    private void carry(Channel socket) {
+      ManagedChannel channel = peers.to(place.peer());
+      if (channel == null) {
+        RelayedConnection.close(socket);
+        return;
+      }
+      ClientCall<byte[], byte[]> call = channel.newCall(RelayProtocol.CONNECT, CallOptions.DEFAULT);
+      Outgoing outgoing = new Outgoing(call, socket, () -> loop.execute(this::refused));
+      socket.pipeline().addLast(outgoing.relayed);
+      call.start(outgoing, headers(place));
+      socket.eventLoop().execute(outgoing.relayed::begin);
+    }
+  }
+
+  /** A call to another node. */
+  private static final class Outgoing extends ClientCall.Listener<byte[]>
+      implements RelayedConnection.Call {
+    private final ClientCall<byte[], byte[]> call;
+    private final Channel socket;
+    private final Runnable refused;
+    private final RelayedConnection relayed;
+    private boolean accepted;
+
+    /**
+     * Carries what {@code socket} says.
+     *
+     * @param refused told if nobody has accepted the connection
+     */
+    Outgoing(ClientCall<byte[], byte[]> call, Channel socket, Runnable refused) {
+      this.refused = refused;
+      this.call = call;
+      this.socket = socket;
+      this.relayed = new RelayedConnection(socket, this);
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+      accepted = true;
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+      socket.eventLoop().execute(() -> relayed.heard(message));
+    }
+
+    @Override
+    public void onReady() {
+      socket.eventLoop().execute(relayed::ready);
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (!accepted && !status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+        refused.run();
+      }
+      socket.eventLoop().execute(() -> relayed.ended(status.isOk()));
+    }
+
+    @Override
+    public boolean isReady() {
+      return call.isReady();
+    }
+
+    @Override
+    public void send(byte[] data) {
+      call.sendMessage(data);
+    }
+
+    @Override
+    public void request() {
+      call.request(1);
+    }
+
+    @Override
+    public void end(boolean broken) {
+      if (broken) {
+        call.cancel("the client closed the connection", null);
+      } else {
+        call.halfClose();
+      }
+    }
+  }
+}

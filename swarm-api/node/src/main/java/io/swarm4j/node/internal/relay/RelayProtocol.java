@@ -1,0 +1,64 @@
+package io.swarm4j.node.internal.relay;
+
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/**
+ * How nodes of different machines carry connections to each other's tasks: one call for each, whose
+ * messages are what either side sends. An empty message says that nothing more follows.
+ */
+public final class RelayProtocol {
+  static final String SERVICE = "swarm4j.Relay";
+
+  /** The task that is called. */
+  static final Metadata.Key<String> TASK =
+      Metadata.Key.of("swarm4j-task", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Where it is called: one of its addresses, and a port. */
+  static final Metadata.Key<String> PLACE =
+      Metadata.Key.of("swarm4j-place", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Set where the caller only wants to know whether the task accepts connections. */
+  static final Metadata.Key<String> PROBE =
+      Metadata.Key.of("swarm4j-probe", Metadata.ASCII_STRING_MARSHALLER);
+
+  public static final MethodDescriptor<byte[], byte[]> CONNECT =
+      MethodDescriptor.<byte[], byte[]>newBuilder()
+          .setType(MethodType.BIDI_STREAMING)
+          .setFullMethodName(SERVICE + "/Connect")
+          .setRequestMarshaller(new Bytes())
+          .setResponseMarshaller(new Bytes())
+          .build();
+
+  private RelayProtocol() {}
+
+  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+    @Override
+    public InputStream stream(byte[] value) {
+      return new Known(value);
+    }
+
+    @Override
+    public byte[] parse(InputStream stream) {
+      try {
+        return stream instanceof KnownLength
+            ? stream.readNBytes(stream.available())
+            : stream.readAllBytes();
+      } catch (IOException broken) {
+        throw Status.INTERNAL.withCause(broken).asRuntimeException();
+      }
+    }
+  }
+
+  private static final class Known extends ByteArrayInputStream implements KnownLength {
+    Known(byte[] bytes) {
+      super(bytes);
+    }
+  }
+}

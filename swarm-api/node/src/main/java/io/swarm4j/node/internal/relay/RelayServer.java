@@ -1,0 +1,294 @@
+package io.swarm4j.node.internal.relay;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.endpoint.EndpointTable;
+import io.swarm4j.network.ports.PortKey;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.rpc.AuthInterceptor;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes connections that nodes of other machines carry to the tasks of this node. Only members of
+ * the swarm are heard, and they reach nothing but the ports that these tasks are known to have: at
+ * the address of a task, other programs of the machine may listen, too.
+ */
+final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoCloseable {
+  private static final long HANDSHAKE_SECONDS = 5;
+  private static final long SHORTEST_KEEP_ALIVE_SECONDS = 5;
+  private static final long KEEP_ALIVE_SECONDS = 10;
+  private static final int CONNECT_MILLIS = 5000;
+  private static final int LARGEST_MESSAGE = 1 << 20;
+
+  private final NodeId node;
+  private final Supplier<View> views;
+  private final GrpcEventLoops loops;
+  private final Server server;
+
+  /**
+   * Listens.
+   *
+   * @param views gives the state that tells the members, and this node's tasks
+   * @throws UnavailableException if the address is taken
+   */
+  RelayServer(
+      InetSocketAddress address,
+      OwnCredentials own,
+      Supplier<View> views,
+      GrpcEventLoops loops,
+      Time time) {
+    this.node = own.credentials().identity().node();
+    this.views = views;
+    this.loops = loops;
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder(RelayProtocol.SERVICE)
+            .addMethod(RelayProtocol.CONNECT, this)
+            .build();
+    server =
+        NettyServerBuilder.forAddress(address)
+            .sslContext(NodeTls.server(own))
+            .bossEventLoopGroup(loops.group())
+            .workerEventLoopGroup(loops.group())
+            .channelType(loops.listening())
+            .directExecutor()
+            .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveTime(SHORTEST_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS) // ends what a lost machine left
+            .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .maxInboundMessageSize(LARGEST_MESSAGE)
+            .addService(
+                ServerInterceptors.intercept(
+                    service, new AuthInterceptor(own, time, new Members())))
+            .build();
+    try {
+      server.start();
+    } catch (IOException taken) {
+      server.shutdownNow();
+      throw new UnavailableException("cannot listen on " + address, taken);
+    }
+  }
+
+  int port() {
+    return server.getPort();
+  }
+
+  /** Who may have connections carried. */
+  private final class Members implements AuthInterceptor.Membership {
+    @Override
+    public int featureLevel() {
+      return FeatureLevel.FIRST;
+    }
+
+    @Override
+    public @Nullable Status judge(NodeIdentity caller, boolean asManager) {
+      return views.get().node(caller.node()) != null
+          ? null
+          : Status.PERMISSION_DENIED.withDescription(
+              "node " + caller.node() + " is not, or not yet, known as one of this swarm");
+    }
+
+    @Override
+    public @Nullable Status broken() {
+      return null;
+    }
+  }
+
+  @Override
+  public ServerCall.Listener<byte[]> startCall(ServerCall<byte[], byte[]> call, Metadata headers) {
+    InetSocketAddress target;
+    try {
+      target =
+          target(
+              TaskId.parse(String.valueOf(headers.get(RelayProtocol.TASK))),
+              HostPort.parse(String.valueOf(headers.get(RelayProtocol.PLACE))));
+    } catch (SwarmException refused) {
+      call.close(Status.NOT_FOUND.withDescription(refused.getMessage()), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    Incoming incoming = new Incoming(call, headers.containsKey(RelayProtocol.PROBE));
+    ChannelFuture connecting =
+        new Bootstrap()
+            .group(loops.group())
+            .channel(loops.connecting())
+            .option(ChannelOption.AUTO_READ, false)
+            .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            .option(ChannelOption.TCP_NODELAY, true)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+            .handler(new Nothing())
+            .connect(target);
+    incoming.open(connecting);
+    return incoming;
+  }
+
+  /** Where a task of this node listens. */
+  private InetSocketAddress target(TaskId id, HostPort place) {
+    View view = views.get();
+    Task task = view.task(id);
+    Service service = task == null ? null : view.service(task.serviceId());
+    if (task != null
+        && service != null
+        && node.equals(task.nodeId())
+        && task.state() == TaskState.RUNNING
+        && EndpointTable.ports(service, task).contains(new PortKey(Protocol.TCP, place.port()))) {
+      Ip asked = Ip.parse(place.host());
+      for (Attachment attachment : task.attachments()) {
+        if (attachment.address().equals(asked)) {
+          return new InetSocketAddress(task.reachedAt(attachment).toInetAddress(), place.port());
+        }
+      }
+    }
+    throw new UnavailableException("no task " + id + " is known to listen here at " + place);
+  }
+
+  @Override
+  public void close() {
+    server.shutdownNow();
+  }
+
+  /** Until the connection is there. */
+  @ChannelHandler.Sharable
+  private static final class Nothing extends ChannelInboundHandlerAdapter {}
+
+  /** A call of another node; what it says before the task has accepted waits on the wire. */
+  private static final class Incoming extends ServerCall.Listener<byte[]>
+      implements RelayedConnection.Call {
+    private final ServerCall<byte[], byte[]> call;
+    private final boolean probe;
+    private @Nullable Channel socket;
+    private @Nullable RelayedConnection relayed;
+    private boolean closed;
+
+    Incoming(ServerCall<byte[], byte[]> call, boolean probe) {
+      this.call = call;
+      this.probe = probe;
+    }
+
+    void open(ChannelFuture connecting) {
+      Channel opened = connecting.channel();
+      socket = opened;
+      var unused =
+          connecting.addListener(
+              done -> {
+                if (!done.isSuccess()) {
+                  close(Status.UNAVAILABLE.withDescription(String.valueOf(done.cause())));
+                } else if (closed || probe) {
+                  close(Status.OK);
+                  RelayedConnection.close(opened);
+                } else {
+                  RelayedConnection begun = new RelayedConnection(opened, this);
+                  relayed = begun;
+                  call.sendHeaders(new Metadata()); // tells that the task has accepted
+                  opened.pipeline().addLast(begun);
+                  begun.begin();
+                }
+              });
+    }
+
+    /** On the socket's loop, to which all of this belongs. */
+    private void onLoop(Runnable task) {
+      Channel opened = socket;
+      if (opened != null) {
+        opened.eventLoop().execute(task);
+      }
+    }
+
+    private void close(Status status) {
+      if (!closed) {
+        closed = true;
+        call.close(status, new Metadata());
+      }
+    }
+
+    @Override
+    public void onMessage(byte[] message) {
+      onLoop(
+          () -> {
+            if (relayed != null) {
+              relayed.heard(message);
+            }
+          });
+    }
+
+    @Override
+    public void onReady() {
+      onLoop(
+          () -> {
+            if (relayed != null) {
+              relayed.ready();
+            }
+          });
+    }
+
+    @Override
+    public void onCancel() {
+      onComplete();
+    }
+
+    @Override
+    public void onComplete() {
+      onLoop(
+          () -> {
+            closed = true;
+            if (relayed != null) {
+              relayed.ended(false);
+            }
+          });
+    }
+
+    @Override
+    public boolean isReady() {
+      return !closed && call.isReady();
+    }
+
+    @Override
+    public void send(byte[] data) {
+      if (!closed) {
+        call.sendMessage(data);
+      }
+    }
+
+    @Override
+    public void request() {
+      call.request(1);
+    }
+
+    @Override
+    public void end(boolean broken) {
+      close(broken ? Status.ABORTED.withDescription("the task closed the connection") : Status.OK);
+    }
+  }
+}

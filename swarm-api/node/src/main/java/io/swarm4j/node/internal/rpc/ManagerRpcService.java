@@ -1,0 +1,231 @@
+package io.swarm4j.node.internal.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCallHandler;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.event.AuditReport;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.node.internal.forwarding.ForwardedWrites;
+import io.swarm4j.node.internal.membership.Departures;
+import io.swarm4j.node.internal.membership.JoinService;
+import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Answer;
+import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
+import io.swarm4j.node.internal.rpc.NodeProtocol.DetachRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
+import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Question;
+import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
+import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.store.Transaction;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a manager answers other nodes.
+ *
+ * @param audit what is done through this manager
+ * @param learned hears where a manager's copy of the log is
+ * @param leader where the leader is found; null if unknown
+ */
+public record ManagerRpcService(
+    Manager manager,
+    ManagerGroup group,
+    EarlyCalls early,
+    ForwardedWrites forwarded,
+    JoinService admissions,
+    SessionCalls sessions,
+    Discovery names,
+    Supplier<AuditReport.Part> audit,
+    BiConsumer<NodeId, String> learned,
+    Supplier<@Nullable String> leader)
+    implements NodeServer.Calls {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerRpcService.class);
+
+  @Override
+  public CompletionStage<Admission> join(JoinRequest request) {
+    return admissions.join(request);
+  }
+
+  @Override
+  public CompletionStage<Certified> renew(RenewRequest request) {
+    return admissions.renew(AuthInterceptor.CALLER.get(), request.request().bytes());
+  }
+
+  @Override
+  public CompletionStage<WriteOutcome> write(WriteRequest request) {
+    return early
+        .decided()
+        .thenCompose(now -> manager.control().submit(tx -> forwarded.apply(tx, request)));
+  }
+
+  @Override
+  public CompletionStage<Done> manage(ManageRequest request) {
+    NodeId caller = AuthInterceptor.CALLER.get().node();
+    HostPort.parse(request.address());
+    HostPort.parse(request.raft());
+    try {
+      sessions.requireOnly(caller, AuthInterceptor.INCARNATION.get());
+      requireMoved(caller, request);
+    } catch (DuplicateNodeException twin) {
+      LOG.warn("manager at {} refused: {}", request.raft(), twin.getMessage());
+      throw twin;
+    }
+    return manager
+        .control()
+        .submit(tx -> requireManager(tx, caller))
+        .thenCompose(
+            node -> {
+              learned.accept(caller, request.raft());
+              return group.add(caller);
+            })
+        .thenCompose(added -> manager.control().submit(tx -> noteWhereabouts(tx, caller, request)))
+        .whenComplete((done, failure) -> takeOutAgain(caller, failure));
+  }
+
+  /** A manager that answers where it was has not come back at another place. */
+  private void requireMoved(NodeId caller, ManageRequest request) {
+    Node node = manager.store().view().node(caller);
+    Node.ManagerStatus known = node == null ? null : node.manager();
+    if (known != null
+        && !known.raft().isEmpty()
+        && !known.raft().equals(request.raft())
+        && group.answering().contains(caller)) {
+      throw new DuplicateNodeException(caller);
+    }
+  }
+
+  private Node requireManager(Transaction tx, NodeId caller) {
+    Node node = tx.node(caller);
+    if (node == null || node.role() != NodeRole.MANAGER) {
+      throw new PermissionDeniedException("node " + caller + " is no manager of this swarm");
+    }
+    if (node.spec().role() != NodeRole.MANAGER) {
+      throw new PermissionDeniedException("node " + caller + " is to be a worker");
+    }
+    return node;
+  }
+
+  /** Only now: a manager that could not be added is not sought, and does not count. */
+  private Done noteWhereabouts(Transaction tx, NodeId caller, ManageRequest request) {
+    Node node = requireManager(tx, caller);
+    Node.ManagerStatus known = node.manager();
+    boolean leads = known != null && known.leader();
+    Node.ManagerStatus now = new Node.ManagerStatus(leads, true, request.address(), request.raft());
+    if (!now.equals(known)) { // else clients that have just read the node could not update it
+      tx.put(node.withManager(now));
+    }
+    return new Done(tx.revision());
+  }
+
+  /** It was demoted while it was added. */
+  private void takeOutAgain(NodeId caller, @Nullable Throwable failure) {
+    if (failure != null && GrpcErrors.unwrap(failure) instanceof PermissionDeniedException) {
+      group.remove(caller);
+    }
+  }
+
+  @Override
+  public CompletionStage<Done> leave(LeaveRequest request) {
+    NodeIdentity caller = AuthInterceptor.CALLER.get();
+    CompletionStage<Void> out =
+        caller.role() == NodeRole.MANAGER
+            ? group.remove(caller.node())
+            : CompletableFuture.completedFuture(null);
+    return out.thenCompose(
+        gone ->
+            manager
+                .control()
+                .submit(tx -> new Done(Departures.markDown(tx, caller.node(), request))));
+  }
+
+  @Override
+  public CompletionStage<Drained> drain(DrainRequest request) {
+    NodeIdentity caller = AuthInterceptor.CALLER.get();
+    return manager.control().submit(tx -> Departures.drain(tx, caller.node(), request));
+  }
+
+  @Override
+  public CompletionStage<Guests.Place> attach(Guests.Guest request) {
+    NodeId caller = AuthInterceptor.CALLER.get().node();
+    return manager
+        .control()
+        .submit(tx -> Guests.admit(tx, manager.control().ids().service(), caller, request));
+  }
+
+  @Override
+  public CompletionStage<Done> identify(Guests.Identity request) {
+    return writeForCaller((tx, caller) -> Guests.identify(tx, request, caller));
+  }
+
+  @Override
+  public CompletionStage<Done> detach(DetachRequest request) {
+    return writeForCaller((tx, caller) -> Guests.dismiss(tx, request.service(), caller));
+  }
+
+  private CompletionStage<Done> writeForCaller(BiConsumer<Transaction, NodeId> write) {
+    NodeId caller = AuthInterceptor.CALLER.get().node();
+    return manager
+        .control()
+        .submit(
+            tx -> {
+              write.accept(tx, caller);
+              return new Done(tx.revision());
+            });
+  }
+
+  @Override
+  public CompletionStage<AuditReport.Part> audit(AuditRequest request) {
+    return CompletableFuture.completedFuture(audit.get());
+  }
+
+  @Override
+  public CompletionStage<Answer> resolve(Question question) {
+    if (!manager.isLeading()) {
+      throw new UnavailableException("this manager does not lead the swarm");
+    }
+    Set<NetworkId> own =
+        manager.store().view().tasksOn(AuthInterceptor.CALLER.get().node()).stream()
+            .flatMap(task -> task.attachments().stream())
+            .map(Attachment::network)
+            .collect(Collectors.toSet());
+    List<NetworkId> seen = question.networks().stream().filter(own::contains).toList();
+    return CompletableFuture.completedFuture(new Answer(names.resolve(question.name(), seen)));
+  }
+
+  @Override
+  public ServerCallHandler<ToStream, FromStream> streams() {
+    return new StreamCalls(manager);
+  }
+
+  @Override
+  public Metadata trailers() {
+    return manager.isLeading() ? new Metadata() : GrpcErrors.leadTo(leader.get());
+  }
+}

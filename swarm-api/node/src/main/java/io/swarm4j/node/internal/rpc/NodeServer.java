@@ -1,0 +1,185 @@
+package io.swarm4j.node.internal.rpc;
+
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.stub.ServerCalls;
+import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.event.AuditReport;
+import io.swarm4j.internal.Guests;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
+import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** A manager's end of the node API: where nodes and other managers call. */
+public final class NodeServer implements AutoCloseable {
+  /** What a node may say in one message: a report of all its tasks. */
+  private static final int LARGEST_MESSAGE = 8 << 20;
+
+  private static final int LARGEST_HEADERS = 8 << 10;
+
+  /** How long a connection may take to say who it is. */
+  private static final long HANDSHAKE_SECONDS = 5;
+
+  /** How long a connection may stay without any call: few nodes call that seldom. */
+  private static final long IDLE_SECONDS = 10;
+
+  private static final long SHORTEST_KEEP_ALIVE_SECONDS = 5;
+  private static final int MOST_CALLS_PER_CONNECTION = 100;
+  private static final long CLOSE_SECONDS = 2;
+
+  private final Server server;
+
+  private NodeServer(Server server) {
+    this.server = server;
+  }
+
+  /** The calls that a manager answers. */
+  interface Calls {
+    CompletionStage<NodeProtocol.Admission> join(NodeProtocol.JoinRequest request);
+
+    CompletionStage<NodeProtocol.Certified> renew(NodeProtocol.RenewRequest request);
+
+    CompletionStage<NodeProtocol.WriteOutcome> write(NodeProtocol.WriteRequest request);
+
+    CompletionStage<Done> manage(NodeProtocol.ManageRequest request);
+
+    CompletionStage<Done> leave(NodeProtocol.LeaveRequest request);
+
+    CompletionStage<NodeProtocol.Drained> drain(NodeProtocol.DrainRequest request);
+
+    CompletionStage<Guests.Place> attach(Guests.Guest request);
+
+    CompletionStage<Done> identify(Guests.Identity request);
+
+    CompletionStage<Done> detach(NodeProtocol.DetachRequest request);
+
+    CompletionStage<AuditReport.Part> audit(NodeProtocol.AuditRequest request);
+
+    CompletionStage<NodeProtocol.Answer> resolve(NodeProtocol.Question question);
+
+    ServerCallHandler<ToManager, FromManager> sessions();
+
+    ServerCallHandler<ToStream, FromStream> streams();
+
+    /** Trailers of a refusal, which may lead to another manager. */
+    Metadata trailers();
+  }
+
+  /**
+   * Listens.
+   *
+   * @throws UnavailableException if the address is taken or not of this machine
+   */
+  public static NodeServer start(
+      InetSocketAddress address,
+      SslContext tls,
+      GrpcEventLoops loops,
+      AuthInterceptor callers,
+      Calls calls) {
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder("swarm4j.Node")
+            .addMethod(NodeProtocol.JOIN, unary(calls::join, calls))
+            .addMethod(NodeProtocol.RENEW, unary(calls::renew, calls))
+            .addMethod(NodeProtocol.WRITE, unary(calls::write, calls))
+            .addMethod(NodeProtocol.MANAGE, unary(calls::manage, calls))
+            .addMethod(NodeProtocol.LEAVE, unary(calls::leave, calls))
+            .addMethod(NodeProtocol.DRAIN, unary(calls::drain, calls))
+            .addMethod(NodeProtocol.ATTACH, unary(calls::attach, calls))
+            .addMethod(NodeProtocol.IDENTIFY, unary(calls::identify, calls))
+            .addMethod(NodeProtocol.DETACH, unary(calls::detach, calls))
+            .addMethod(NodeProtocol.AUDIT, unary(calls::audit, calls))
+            .addMethod(NodeProtocol.RESOLVE, unary(calls::resolve, calls))
+            .addMethod(NodeProtocol.SESSION, calls.sessions())
+            .addMethod(NodeProtocol.STREAMS, calls.streams())
+            .build();
+    UnauthenticatedCallLimiter strangers = new UnauthenticatedCallLimiter(loops.group());
+    Server server =
+        NettyServerBuilder.forAddress(address)
+            .sslContext(tls)
+            .bossEventLoopGroup(loops.group())
+            .workerEventLoopGroup(loops.group())
+            .channelType(loops.listening())
+            .directExecutor()
+            .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
+            .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveTime(SHORTEST_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
+            .maxInboundMessageSize(LARGEST_MESSAGE)
+            .maxInboundMetadataSize(LARGEST_HEADERS)
+            .addStreamTracerFactory(strangers)
+            .addService(ServerInterceptors.intercept(service, strangers, callers))
+            .build();
+    try {
+      return new NodeServer(server.start());
+    } catch (IOException taken) {
+      server.shutdownNow();
+      Throwable cause = taken.getCause() == null ? taken : taken.getCause();
+      throw new UnavailableException(
+          "cannot listen on "
+              + new HostPort(address.getHostString(), address.getPort())
+              + ": "
+              + reason(cause)
+              + "; choose another address to listen on",
+          taken);
+    }
+  }
+
+  /** Without the name and number that the system call has put before it. */
+  private static String reason(Throwable refused) {
+    String message = String.valueOf(refused.getMessage());
+    return message.substring(message.lastIndexOf(": ") + 1).strip();
+  }
+
+  private static <Q, A> ServerCallHandler<Q, A> unary(
+      Function<Q, CompletionStage<A>> answer, Calls calls) {
+    return ServerCalls.asyncUnaryCall(
+        (request, response) -> {
+          CompletionStage<A> stage;
+          try {
+            stage = answer.apply(request);
+          } catch (RuntimeException refused) {
+            response.onError(GrpcErrors.of(refused).asRuntimeException(calls.trailers()));
+            return;
+          }
+          stage.whenComplete(
+              (value, failure) -> {
+                if (failure != null) {
+                  response.onError(GrpcErrors.of(failure).asRuntimeException(calls.trailers()));
+                } else {
+                  response.onNext(value);
+                  response.onCompleted();
+                }
+              });
+        });
+  }
+
+  /** The port that it listens on. */
+  public int port() {
+    return server.getPort();
+  }
+
+  @Override
+  public void close() {
+    server.shutdown();
+    try {
+      if (!server.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        server.shutdownNow();
+      }
+    } catch (InterruptedException stop) {
+      server.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+  }
+}

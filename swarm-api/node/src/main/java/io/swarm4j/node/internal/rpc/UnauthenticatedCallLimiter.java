@@ -1,0 +1,154 @@
+package io.swarm4j.node.internal.rpc;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds those short whom nobody vouches for yet: what they ask has to be small, to arrive soon, and
+ * to come from few at a time.
+ */
+final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
+    implements ServerInterceptor {
+  private static final int LARGEST_REQUEST = 64 << 10;
+  private static final long SECONDS = 5;
+  private static final int MOST = 256;
+
+  private static final Context.Key<Measure> MEASURE = Context.key("swarm4j-stranger");
+
+  private final ScheduledExecutorService timer;
+  private final AtomicInteger unfinished = new AtomicInteger();
+
+  UnauthenticatedCallLimiter(ScheduledExecutorService timer) {
+    this.timer = timer;
+  }
+
+  private static boolean isForAnybody(String method) {
+    return AuthInterceptor.FOR_ANYBODY.contains(method);
+  }
+
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    return isForAnybody(method) ? new Measure() : new ServerStreamTracer() {};
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    if (!isForAnybody(call.getMethodDescriptor().getFullMethodName())) {
+      return next.startCall(call, headers);
+    }
+    if (unfinished.incrementAndGet() > MOST) {
+      unfinished.decrementAndGet();
+      call.close(
+          Status.UNAVAILABLE.withDescription("too many nodes join at a time; try again"),
+          new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    Unfinished<Q, A> limited = new Unfinished<>(call);
+    Measure measure = MEASURE.get();
+    if (measure != null) {
+      measure.tooLarge =
+          () ->
+              limited.refuse(
+                  Status.RESOURCE_EXHAUSTED.withDescription(
+                      "a request to join has at most " + LARGEST_REQUEST + " bytes"));
+    }
+    return limited.begin(next, headers);
+  }
+
+  /** Counts the bytes of a request while they arrive. */
+  private static final class Measure extends ServerStreamTracer {
+    private long bytes;
+    private volatile @Nullable Runnable tooLarge;
+
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(MEASURE, this);
+    }
+
+    @Override
+    public void inboundWireSize(long more) {
+      boolean was = bytes > LARGEST_REQUEST;
+      bytes += more;
+      Runnable refusal = tooLarge;
+      if (!was && bytes > LARGEST_REQUEST && refusal != null) {
+        refusal.run();
+      }
+    }
+  }
+
+  /** A call whose request is still to come. */
+  private final class Unfinished<Q, A> extends SimpleForwardingServerCall<Q, A> {
+    private final Future<?> deadline;
+    private boolean arrived;
+    private boolean closed;
+
+    Unfinished(ServerCall<Q, A> call) {
+      super(call);
+      deadline =
+          timer.schedule(
+              () ->
+                  refuse(
+                      Status.DEADLINE_EXCEEDED.withDescription(
+                          "the request to join did not arrive within " + SECONDS + " s")),
+              SECONDS,
+              TimeUnit.SECONDS);
+    }
+
+    ServerCall.Listener<Q> begin(ServerCallHandler<Q, A> next, Metadata headers) {
+      return new SimpleForwardingServerCallListener<>(next.startCall(this, headers)) {
+        @Override
+        public void onMessage(Q message) {
+          arrive();
+          super.onMessage(message);
+        }
+
+        @Override
+        public void onCancel() {
+          arrive();
+          super.onCancel();
+        }
+      };
+    }
+
+    private synchronized void arrive() {
+      if (!arrived) {
+        arrived = true;
+        deadline.cancel(false);
+        unfinished.decrementAndGet();
+      }
+    }
+
+    void refuse(Status why) {
+      timer.execute(() -> closeUnlessArrived(why)); // not within the reading of the request
+    }
+
+    private synchronized void closeUnlessArrived(Status why) {
+      if (!arrived) {
+        arrive();
+        close(why, new Metadata());
+      }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+      arrive();
+      if (!closed) {
+        closed = true;
+        super.close(status, trailers);
+      }
+    }
+  }
+}

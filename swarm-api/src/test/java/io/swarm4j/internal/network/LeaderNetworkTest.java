@@ -1,0 +1,44 @@
+package io.swarm4j.internal.network;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.Neighbours;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The network of a manager whose process may have carried it before the manager led. */
+@Timeout(60)
+class LeaderNetworkTest {
+  private final Time time = new RealTime();
+
+  private List<Diagnosis> diagnosis(UserSpacePlane earlier) {
+    try (LeaderNetwork network =
+        new LeaderNetwork("m1", time, false, Neighbours.NONE, () -> earlier)) {
+      return network.diagnose(false).toCompletableFuture().join();
+    }
+  }
+
+  @Test
+  void aManagerThatComesToLeadWatchesThePlaneThatItsProcessHasBegun() {
+    assertThat(diagnosis(null)).isEmpty();
+    try (FollowedState state = new FollowedState();
+        UserSpacePlane plane =
+            UserSpacePlane.following(
+                state::view,
+                state.feed(),
+                "m1",
+                time,
+                new MachineAddresses(false, address -> true, null),
+                new Discovery(state::view, address -> true))) {
+      assertThat(diagnosis(plane)).extracting(Diagnosis::place).containsExactly("m1");
+    }
+  }
+}

@@ -1,0 +1,291 @@
+package io.swarm4j.node.internal.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Endpoint;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Placement.Platform;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskBuilder;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.endpoint.EndpointTable;
+import io.swarm4j.network.endpoint.ServiceFrontend;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
+import io.swarm4j.node.internal.rpc.RecordMarshaller;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.Store;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Ids;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.VirtualTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** What a worker's data plane is told of the state, from the manager's store to its own copy. */
+class NetworkStatePublisherTest {
+  private static final RecordMarshaller<FromManager> WIRE =
+      new RecordMarshaller<>(FromManager.class);
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final Loop loop = time.newLoop("manager");
+  private final Store store = new Store(loop, MemoryLog.single());
+  private final Ids ids = new Ids(Chance.seeded(1));
+  private final FollowedState worker = new FollowedState();
+  private final NetworkStateReceiver briefed = new NetworkStateReceiver(worker);
+  private final List<Reachable> said = new ArrayList<>();
+  private final Node here = node("w1", "10.0.0.1");
+  private final Node there = node("w2", "10.0.0.2");
+  private final Network ingress = network("ingress");
+  private final Network front = network("front");
+  private final Network back = network("back");
+  private final NetworkStatePublisher briefing = new NetworkStatePublisher(here.id(), this::send);
+  private int lastAddress;
+
+  private void send(Reachable news) {
+    said.add(news);
+    briefed.hear((Reachable) WIRE.parse(WIRE.stream(news)));
+  }
+
+  @BeforeEach
+  void begin() {
+    store.onCommit(commit -> briefing.follow(commit, new NetworkStateProjection()));
+    store.open();
+    time.settle();
+    write(tx -> List.of(here, there, ingress, front, back).forEach(tx::put));
+    briefing.begin(store.view(), new NetworkStateProjection());
+  }
+
+  private Node node(String name, String address) {
+    return new Node(
+        ids.node(),
+        null,
+        NodeSpec.of(NodeRole.WORKER),
+        NodeDescription.UNKNOWN.withHostname(name),
+        new NodeStatus(NodeState.READY, "", address, Instant.EPOCH),
+        NodeRole.WORKER,
+        null);
+  }
+
+  private Network network(String name) {
+    return Network.create(
+        ids.network(),
+        NetworkSpecBuilder.builder().name(name).ingress(name.equals("ingress")).build());
+  }
+
+  private void write(Consumer<StoreTransaction> change) {
+    loop.execute(
+        () -> {
+          StoreTransaction tx = store.begin();
+          change.accept(tx);
+          store.commit(tx);
+        });
+    time.settle();
+  }
+
+  private Service service(String name, Network on, int published) {
+    ServiceSpec spec = ServiceSpec.of(name, "shop/" + name);
+    Service service =
+        Service.create(
+            ids.service(),
+            spec.withLabels(Map.of("swarm4j.lb.algorithm", "source-hash", "owner", "somebody"))
+                .withTask(
+                    spec.task()
+                        .withContainer(
+                            spec.task().container().withEnv(Map.of("PASSWORD", "of " + name)))
+                        .withNetworks(List.of(NetworkAttachmentSpec.of(on.name()))))
+                .withEndpoint(
+                    published == 0
+                        ? EndpointSpec.NONE
+                        : EndpointSpec.publish(PortSpec.ingress(published, 80))));
+    Service given =
+        service.withEndpoint(new Endpoint(service.spec().endpoint().ports(), List.of()));
+    write(tx -> tx.put(given));
+    return given;
+  }
+
+  private Task task(Service service, Node node, Network on) {
+    Task task =
+        TaskBuilder.builder()
+            .id(ids.task())
+            .serviceId(service.id())
+            .specVersion(1)
+            .slot(new SlotKey.Numbered(++lastAddress))
+            .nodeId(node.id())
+            .desiredState(TaskState.RUNNING)
+            .status(TaskStatus.of(TaskState.RUNNING, time.now(), "started"))
+            .attachments(List.of(new Attachment(on.id(), Ip.v4(10, 0, 9, lastAddress), List.of())))
+            .build();
+    write(tx -> tx.put(task));
+    return task;
+  }
+
+  private void end(Task task) {
+    write(
+        tx ->
+            tx.put(
+                tx.task(task.id())
+                    .withStatus(TaskStatus.of(TaskState.COMPLETE, time.now(), "finished"))));
+  }
+
+  private List<String> known() {
+    return worker.view().services().stream().map(Service::name).toList();
+  }
+
+  @Test
+  void aWorkerKnowsPublishedServicesAndThoseOnTheNetworksOfItsTasks() {
+    Service shop = service("shop", front, 8080);
+    Service stock = service("stock", back, 0);
+    task(shop, there, front);
+    task(stock, there, back);
+    assertThat(known()).containsExactly("shop");
+    assertThat(worker.view().tasks()).hasSize(1);
+
+    Task caller = task(service("caller", back, 0), here, back);
+    assertThat(known()).containsExactlyInAnyOrder("shop", "stock", "caller");
+    assertThat(worker.view().tasks()).hasSize(3);
+    assertThat(worker.view().networkNamed("back")).isNotNull();
+
+    end(caller);
+    assertThat(known()).containsExactly("shop");
+    assertThat(worker.view().networkNamed("back")).isNull();
+  }
+
+  @Test
+  void whatItKnowsLeadsToTheSameEndpointsAndHoldsNothingElse() {
+    Service shop = service("shop", front, 8080);
+    Task first = task(shop, there, front);
+    task(shop, here, front);
+    assertThat(frontends(worker.view())).isEqualTo(frontends(store.view())).hasSize(1);
+    end(first);
+    assertThat(frontends(worker.view())).isEqualTo(frontends(store.view()));
+
+    assertThat(said.toString())
+        .contains("source-hash")
+        .doesNotContain("PASSWORD", "owner", "shop/shop");
+    int before = said.size();
+    write(tx -> tx.put(tx.node(there.id()).withSpec(there.spec().withLabels(Map.of("a", "b")))));
+    assertThat(said).as("what is of no importance is not told").hasSize(before);
+  }
+
+  @Test
+  void aWorkerFindsTheHostNamesOfTasksElsewhere() {
+    Service plain = service("queue", back, 0);
+    ContainerSpec named =
+        plain
+            .spec()
+            .task()
+            .container()
+            .withHostname("{{.Service.Labels.owner}}-{{.Node.Hostname}}-{{.Node.Platform.OS}}");
+    ServiceSpec spec = plain.spec().withTask(plain.spec().task().withContainer(named));
+    Service queue = Service.create(ids.service(), spec.withName("named"));
+    write(tx -> tx.put(queue));
+    NodeDescription machine = there.description().withPlatform(new Platform("linux", "amd64"));
+    write(tx -> tx.put(tx.node(there.id()).withDescription(machine)));
+    Task far = task(queue, there, back);
+    task(plain, here, back);
+
+    assertThat(
+            new Discovery(worker::view)
+                .resolve("somebody-" + there.hostname() + "-linux", List.of(back.id())))
+        .containsExactly(far.attachments().get(0).address());
+  }
+
+  private static List<ServiceFrontend> frontends(View view) {
+    return EndpointTable.of(view).frontends();
+  }
+
+  @Test
+  void aWorkerInUserSpaceIsToldOnceOthersReachItsMachine() {
+    write(
+        tx ->
+            tx.put(
+                tx.cluster()
+                    .withSpec(
+                        ClusterSpec.DEFAULT.withAddressPools(
+                            List.of(Subnet.parse("127.64.0.0/17"))))));
+    said.clear();
+    briefing.begin(store.view(), new NetworkStateProjection());
+    service("shop", front, 8080);
+    assertThat(said).isEmpty();
+
+    NodeDescription reached =
+        here.description().withRelay(new NodeDescription.Relay("10.0.0.1:2379", "one"));
+    write(tx -> tx.put(tx.node(here.id()).withDescription(reached)));
+
+    assertThat(known()).containsExactly("shop");
+  }
+
+  @Test
+  void anotherManagerStartsAfreshAndWatchersAreToldOfIt() {
+    service("shop", front, 8080);
+    List<Long> lost = new ArrayList<>();
+    worker
+        .feed()
+        .watch(
+            worker.view().revision(),
+            change -> true,
+            Runnable::run,
+            new ChangeFeed.Listener() {
+              @Override
+              public void changed(Commit commit, List<Change> changes) {
+                throw new AssertionError(commit);
+              }
+
+              @Override
+              public void lost(long revision) {
+                lost.add(revision);
+              }
+            });
+
+    briefing.begin(store.view(), new NetworkStateProjection());
+
+    assertThat(lost).hasSize(1);
+    assertThat(known()).containsExactly("shop");
+  }
+
+  @Test
+  void aWorkerThatBecomesAManagerFollowsItsOwnStateUntilThatEnds() throws Exception {
+    service("shop", front, 8080);
+    try (AutoCloseable following = worker.follow(store, Runnable::run)) {
+      Service stock = service("stock", back, 0);
+      assertThat(following).isNotNull();
+      assertThat(worker.view().service(stock.id()).spec().task().container().image())
+          .isEqualTo("shop/stock");
+      assertThat(worker.view().revision()).isEqualTo(store.view().revision());
+    }
+    briefing.begin(store.view(), new NetworkStateProjection());
+    assertThat(known()).containsExactly("shop");
+  }
+}

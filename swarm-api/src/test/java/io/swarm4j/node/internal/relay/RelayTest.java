@@ -1,0 +1,262 @@
+package io.swarm4j.node.internal.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.ClusterId;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskBuilder;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.OwnCredentials;
+import io.swarm4j.node.internal.relay.RelayClient.Place;
+import io.swarm4j.node.internal.relay.RelayPeers.Peer;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.Trust;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A connection from one node to a task of another, both on this machine. */
+@Timeout(60)
+class RelayTest {
+  private static final NodeId THERE = new NodeId(1, 1);
+  private static final NodeId HERE = new NodeId(1, 2);
+  private static final Ip ADDRESS = Ip.v4(127, 61, 7, 1);
+  private static final Service SERVICE =
+      Service.create(new ServiceId(6, 6), ServiceSpec.of("page", "page"));
+
+  private final Time time = new RealTime();
+  private final CertificateAuthority authority = CertificateAuthority.create(time);
+  private final FollowedState state = new FollowedState();
+  private final ArrayDeque<AutoCloseable> open = new ArrayDeque<>();
+  private ServerSocket program;
+  private OwnCredentials there;
+  private OwnCredentials here;
+  private GrpcEventLoops connections;
+  private Place place;
+
+  @TempDir Path folder;
+
+  private <T extends AutoCloseable> T own(T resource) {
+    open.push(resource);
+    return resource;
+  }
+
+  private OwnCredentials credentials(NodeId node) {
+    return new OwnCredentials(
+        own(NodeDirectory.open(folder.resolve(node.toString()))), issue(authority, node));
+  }
+
+  private static NodeCredentials issue(CertificateAuthority by, NodeId node) {
+    KeyPair pair = CertificateAuthority.newKey();
+    NodeIdentity identity = new NodeIdentity(node, NodeRole.WORKER, new ClusterId(3, 4));
+    return new NodeCredentials(
+        pair.getPrivate(),
+        by.issue(CertificateAuthority.request(pair), identity, Duration.ofDays(1)),
+        new Trust(List.of(by.root())));
+  }
+
+  private static Node node(NodeId id) {
+    return new Node(
+        id,
+        null,
+        NodeSpec.of(NodeRole.WORKER),
+        NodeDescription.UNKNOWN,
+        new NodeStatus(NodeState.READY, "", "", Instant.EPOCH),
+        NodeRole.WORKER,
+        null);
+  }
+
+  /** A task whose program listens at 127.0.0.1, as its node has told. */
+  private Task task() {
+    List<Integer> ports = List.of(program.getLocalPort());
+    ContainerStatus container =
+        new ContainerStatus("", 0, null, ports, Ip.v4(127, 0, 0, 1), List.of());
+    return TaskBuilder.builder()
+        .id(new TaskId(5, 5))
+        .serviceId(SERVICE.id())
+        .slot(new SlotKey.Numbered(1))
+        .nodeId(THERE)
+        .desiredState(TaskState.RUNNING)
+        .status(new TaskStatus(TaskState.RUNNING, Instant.EPOCH, "", "", null, container))
+        .attachments(List.of(new Attachment(new NetworkId(7, 7), ADDRESS, List.of())))
+        .build();
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    program = own(new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1")));
+    there = credentials(THERE);
+    here = credentials(HERE);
+    state.restart(1, List.of(node(THERE), node(HERE), SERVICE, task()));
+    connections = own(new GrpcEventLoops("relay", time));
+    RelayServer server =
+        own(
+            new RelayServer(
+                new InetSocketAddress("127.0.0.1", 0), there, state::view, connections, time));
+    Loop loop = time.newLoop("relay-client");
+    RelayClient client = own(new RelayClient(here, connections, time, loop));
+    own(loop);
+    Peer peer = new Peer(THERE, new HostPort("127.0.0.1", server.port()));
+    place = new Place(peer, task().id(), ADDRESS, program.getLocalPort());
+    loop.execute(() -> client.listen(Set.of(place)));
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    while (!open.isEmpty()) {
+      open.pop().close();
+    }
+  }
+
+  /** A connection to the task; its node is asked first whether there is one. */
+  private Socket call() throws IOException {
+    program.accept().close();
+    while (true) {
+      try {
+        return own(new Socket(place.address().toInetAddress(), place.port()));
+      } catch (SocketException notYet) {
+        Thread.onSpinWait();
+      }
+    }
+  }
+
+  @Test
+  void allThatIsSaidArrivesInBothDirectionsAndEachEndsByItself() throws Exception {
+    byte[] said = new byte[3_000_000];
+    new Random(1).nextBytes(said);
+    Socket client = call();
+    Socket task = own(program.accept());
+    CompletableFuture<byte[]> heard =
+        CompletableFuture.supplyAsync(
+            () -> {
+              try {
+                byte[] all = task.getInputStream().readAllBytes();
+                task.getOutputStream().write(all);
+                task.close();
+                return all;
+              } catch (IOException broken) {
+                throw new AssertionError(broken);
+              }
+            });
+
+    client.getOutputStream().write(said);
+    client.shutdownOutput();
+
+    assertThat(client.getInputStream().readAllBytes()).isEqualTo(said);
+    assertThat(heard.join()).isEqualTo(said);
+  }
+
+  @Test
+  void aNodeThatIsRemovedIsCutOffAndReachesNothingMore() throws Exception {
+    Socket client = call();
+    Socket task = own(program.accept());
+    client.getOutputStream().write(1);
+    assertThat(task.getInputStream().read()).isEqualTo(1);
+
+    state.change(2, List.of(), List.of(HERE));
+    client.getOutputStream().write(2);
+
+    assertThat(isCut(task)).isTrue();
+    assertThat(isCut(client)).isTrue();
+  }
+
+  @Test
+  void aNodeIsHeardUnderRenewedCredentialsOnceItsFirstOnesAreVoid() throws Exception {
+    call();
+    program.accept().close();
+    CertificateAuthority next = CertificateAuthority.create(time);
+
+    there.replace(issue(next, THERE));
+    here.replace(issue(next, HERE));
+
+    Socket client = call();
+    Socket task = own(program.accept());
+    client.getOutputStream().write(1);
+    assertThat(task.getInputStream().read()).isEqualTo(1);
+  }
+
+  @Test
+  void onlyPortsThatTheTaskIsKnownToHaveAreReached() throws IOException {
+    ServerSocket other = own(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+
+    assertThat(ask(program.getLocalPort())).isEqualTo(Status.Code.OK);
+    assertThat(ask(other.getLocalPort())).isEqualTo(Status.Code.NOT_FOUND);
+  }
+
+  /** What the node says to somebody who wants to reach a port at the task's address. */
+  private Status.Code ask(int port) {
+    RelayPeers peers = own(new RelayPeers(here, connections, time, null, lost -> {}, now -> {}));
+    peers.call(Set.of(place.peer()));
+    ClientCall<byte[], byte[]> call =
+        peers.to(place.peer()).newCall(RelayProtocol.CONNECT, CallOptions.DEFAULT);
+    Metadata headers =
+        RelayClient.headers(new Place(place.peer(), place.task(), place.address(), port));
+    headers.put(RelayProtocol.PROBE, "true");
+    CompletableFuture<Status.Code> answer = new CompletableFuture<>();
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            answer.complete(status.getCode());
+          }
+        },
+        headers);
+    call.request(1);
+    return answer.join();
+  }
+
+  private static boolean isCut(Socket connection) {
+    try {
+      return connection.getInputStream().read() < 0;
+    } catch (IOException reset) {
+      return true;
+    }
+  }
+}

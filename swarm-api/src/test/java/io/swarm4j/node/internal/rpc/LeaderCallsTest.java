@@ -1,0 +1,78 @@
+package io.swarm4j.node.internal.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
+import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class LeaderCallsTest {
+  private final AtomicInteger tries = new AtomicInteger();
+  private final VirtualTime time = new VirtualTime(3);
+  private final Loop loop = time.newLoop("calls");
+  private final GrpcEventLoops connections = new GrpcEventLoops("test-net", new RealTime());
+  private final ManagerClient client =
+      new ManagerClient(
+          () -> {
+            tries.incrementAndGet();
+            throw new UnavailableException("no way out");
+          },
+          connections,
+          "x");
+  private final LeaderCalls calls =
+      new LeaderCalls(
+          client, new KnownManagers(List.of("127.0.0.1:1"), news -> {}), loop, time.newChance());
+
+  @AfterEach
+  void close() {
+    client.close();
+    connections.close();
+  }
+
+  private CompletableFuture<Done> leave() {
+    return calls
+        .call(NodeProtocol.LEAVE, new LeaveRequest("test"), Duration.ofMinutes(1))
+        .toCompletableFuture();
+  }
+
+  @Test
+  void aCallThatPausesIsMadeAtOnceWhenALeaderIsKnown() {
+    CompletableFuture<Done> underWay = leave();
+    time.settle();
+    int before = tries.get();
+
+    calls.ledBy("127.0.0.1:2");
+    time.settle();
+
+    assertThat(tries.get()).isGreaterThan(before);
+    assertThat(underWay).isNotDone();
+  }
+
+  @Test
+  void callsUnderWayFailWhenTheNodeIsClosedAndSoDoLaterOnes() {
+    CompletableFuture<Done> underWay = leave();
+    time.advance(Duration.ofSeconds(1));
+    assertThat(underWay).isNotDone();
+
+    calls.close();
+    loop.close();
+
+    assertThat(List.of(underWay, leave()))
+        .allSatisfy(
+            call ->
+                assertThat(call)
+                    .failsWithin(Duration.ZERO)
+                    .withThrowableThat()
+                    .withCauseInstanceOf(UnavailableException.class)
+                    .withMessageContaining("this node is closed"));
+  }
+}

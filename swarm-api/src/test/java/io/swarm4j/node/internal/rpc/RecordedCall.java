@@ -1,0 +1,78 @@
+package io.swarm4j.node.internal.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.Marshaller;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The server's end of a call that goes nowhere. */
+final class RecordedCall extends ServerCall<String, String> {
+  private final String method;
+  private final List<String> sent = new ArrayList<>();
+  private @Nullable Status ended;
+
+  RecordedCall(String method) {
+    this.method = method;
+  }
+
+  List<String> sent() {
+    return sent;
+  }
+
+  /** What it was closed with; null while it is open. */
+  @Nullable Status ended() {
+    return ended;
+  }
+
+  @Override
+  public void request(int messages) {}
+
+  @Override
+  public void sendHeaders(Metadata headers) {}
+
+  @Override
+  public void sendMessage(String message) {
+    sent.add(message);
+  }
+
+  @Override
+  public void close(Status status, Metadata trailers) {
+    assertThat(ended).as("closed once").isNull();
+    ended = status;
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return false;
+  }
+
+  @Override
+  public MethodDescriptor<String, String> getMethodDescriptor() {
+    Marshaller<String> none =
+        new Marshaller<>() {
+          @Override
+          public InputStream stream(String value) {
+            return new ByteArrayInputStream(new byte[0]);
+          }
+
+          @Override
+          public String parse(InputStream stream) {
+            return "";
+          }
+        };
+    return MethodDescriptor.<String, String>newBuilder()
+        .setType(MethodDescriptor.MethodType.UNARY)
+        .setFullMethodName(method)
+        .setRequestMarshaller(none)
+        .setResponseMarshaller(none)
+        .build();
+  }
+}

@@ -1,0 +1,117 @@
+package io.swarm4j.node.internal.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import org.junit.jupiter.api.Test;
+
+/** Who has no certificate yet gets little time and little room. */
+class UnauthenticatedCallLimiterTest {
+  private static final String JOIN = NodeProtocol.JOIN.getFullMethodName();
+
+  private final List<Runnable> deadlines = new ArrayList<>();
+  private final UnauthenticatedCallLimiter strangers = new UnauthenticatedCallLimiter(timer());
+
+  /** Runs at once what is given to it, and keeps what is to come later. */
+  private ScheduledExecutorService timer() {
+    return (ScheduledExecutorService)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {ScheduledExecutorService.class},
+            (self, method, arguments) -> {
+              Runnable task = (Runnable) arguments[0];
+              if (method.getName().equals("execute")) {
+                task.run();
+                return null;
+              }
+              FutureTask<Void> later = new FutureTask<>(task, null);
+              deadlines.add(later);
+              return Proxy.newProxyInstance(
+                  getClass().getClassLoader(),
+                  new Class<?>[] {ScheduledFuture.class},
+                  (future, called, with) -> later.cancel(false));
+            });
+  }
+
+  private ServerCall.Listener<String> begin(RecordedCall call) {
+    return strangers.interceptCall(
+        call, new Metadata(), (same, headers) -> new ServerCall.Listener<>() {});
+  }
+
+  private void late() {
+    deadlines.forEach(Runnable::run);
+  }
+
+  @Test
+  void aRequestThatDoesNotArriveInTimeIsRefused() {
+    RecordedCall call = new RecordedCall(JOIN);
+    begin(call);
+    assertThat(call.ended()).isNull();
+
+    late();
+
+    assertThat(call.ended().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
+    assertThat(call.ended().getDescription()).contains("did not arrive within 5 s");
+  }
+
+  @Test
+  void anAnswerMayTakeItsTime() {
+    RecordedCall call = new RecordedCall(JOIN);
+    begin(call).onMessage("let me in");
+
+    late();
+
+    assertThat(call.ended()).isNull();
+  }
+
+  @Test
+  void aRequestIsRefusedAsSoonAsItIsTooLarge() throws Exception {
+    ServerStreamTracer tracer = strangers.newServerStreamTracer(JOIN, new Metadata());
+    RecordedCall call = new RecordedCall(JOIN);
+    tracer.filterContext(Context.ROOT).call(() -> begin(call));
+
+    tracer.inboundWireSize(1000);
+    assertThat(call.ended()).isNull();
+    tracer.inboundWireSize(64 << 10);
+
+    assertThat(call.ended().getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+  }
+
+  @Test
+  void thoseWhoDoNotFinishKeepNobodyOutForLong() {
+    List<RecordedCall> many = new ArrayList<>();
+    for (int i = 0; i < 256; i++) {
+      RecordedCall call = new RecordedCall(JOIN);
+      begin(call);
+      many.add(call);
+    }
+    RecordedCall oneMore = new RecordedCall(JOIN);
+    begin(oneMore);
+    assertThat(oneMore.ended().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(many).allSatisfy(call -> assertThat(call.ended()).isNull());
+
+    late();
+
+    RecordedCall afterwards = new RecordedCall(JOIN);
+    begin(afterwards);
+    assertThat(afterwards.ended()).isNull();
+  }
+
+  @Test
+  void membersAreNotHeldShort() {
+    RecordedCall call = new RecordedCall(NodeProtocol.RENEW.getFullMethodName());
+    begin(call);
+
+    assertThat(deadlines).isEmpty();
+  }
+}

@@ -1,0 +1,82 @@
+package io.swarm4j.scheduler;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Services whose tasks have to be near each other, of which one is placed: whichever comes first
+ * chooses a place that has room for the others, too.
+ */
+final class AffinityGroup {
+  private final ClusterModel model;
+  private final TaskGroup group;
+  private final Presence own;
+  private final List<Presence> partners = new ArrayList<>();
+  private final List<TaskGroup> groups = new ArrayList<>();
+
+  /** Without any other service yet. */
+  AffinityGroup(ClusterModel model, TaskGroup group, Presence own) {
+    this.model = model;
+    this.group = group;
+    this.own = own;
+  }
+
+  /** Adds another service, of whose tasks one needs a place like those of {@code newest}. */
+  void add(Presence presence, TaskGroup newest) {
+    partners.add(presence);
+    groups.add(newest);
+  }
+
+  void refresh() {
+    own.refresh();
+    partners.forEach(Presence::refresh);
+  }
+
+  /** Whether a task may begin here, or join those of the circle that did. */
+  boolean isOpen(int slot) {
+    boolean isHere = own.around(slot) > 0;
+    boolean isAnywhere = !own.isNowhere();
+    for (Presence partner : partners) {
+      isHere |= partner.around(slot) > 0;
+      isAnywhere |= !partner.isNowhere();
+    }
+    return (isHere || !isAnywhere) && leavesRoom(slot);
+  }
+
+  private boolean leavesRoom(int slot) {
+    long cpu = group.cpu;
+    long memory = group.memory;
+    for (int i = 0; i < groups.size(); i++) {
+      if (partners.get(i).isNowhere()) {
+        TaskGroup partner = groups.get(i);
+        if (!hasRoomAround(partner, slot)) {
+          return false;
+        }
+        cpu += partner.cpu;
+        memory += partner.memory;
+      }
+    }
+    return !own.topology().isNode()
+        || ((cpu == 0 || model.nodes.freeCpu[slot] >= cpu)
+            && (memory == 0 || model.nodes.freeMemory[slot] >= memory));
+  }
+
+  private boolean hasRoomAround(TaskGroup partner, int slot) {
+    if (takes(partner, slot)) {
+      return true;
+    }
+    int[] values = own.topology().values();
+    for (int other : own.topology().isNode() ? new int[0] : model.nodes.slotAt) {
+      if (values[other] == values[slot] && takes(partner, other)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean takes(TaskGroup partner, int slot) {
+    return Bits.has(model.nodes.ready, model.nodes.positions[slot])
+        && partner.nature.set.has(slot)
+        && model.checks.hasRoom(partner, slot);
+  }
+}

@@ -1,0 +1,70 @@
+package io.swarm4j.scheduler;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.orchestrator.Preemption;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Shows a node to the scheduler as paused while tasks end there to make room for a more important
+ * one. Else less important tasks, their own successors among them, would take that room piece by
+ * piece, and be ended in turn, for ever.
+ */
+final class PreemptionReservation {
+  private final ClusterModel model;
+  private final Map<NodeId, Set<TaskId>> ending = new HashMap<>();
+
+  PreemptionReservation(ClusterModel model) {
+    this.model = model;
+  }
+
+  /** Tells the model of a change. */
+  void apply(Change change, State state) {
+    if (change.after() instanceof Node node && ending.containsKey(node.id())) {
+      model.apply(new Change(change.before(), paused(node)), state);
+      return;
+    }
+    model.apply(change, state);
+    if (change.latest() instanceof Task task) {
+      follow(task, change.after() != null && task.holdsNode(), state);
+    } else if (change.latest() instanceof Node removed) {
+      ending.remove(removed.id());
+    }
+  }
+
+  private void follow(Task task, boolean holdsNode, State state) {
+    NodeId id = task.nodeId();
+    if (id == null || task.isDesiredAlive()) {
+      return;
+    }
+    Set<TaskId> there = ending.get(id);
+    if (holdsNode && Preemption.hasMadeRoom(task)) {
+      ending.computeIfAbsent(id, any -> new HashSet<>()).add(task.id());
+      show(id, state);
+    } else if (!holdsNode && there != null && there.remove(task.id()) && there.isEmpty()) {
+      ending.remove(id);
+      show(id, state);
+    }
+  }
+
+  private void show(NodeId id, State state) {
+    Node node = state.node(id);
+    if (node != null) {
+      model.apply(new Change(node, ending.containsKey(id) ? paused(node) : node), state);
+    }
+  }
+
+  private static Node paused(Node node) {
+    return node.spec().availability() == Availability.ACTIVE
+        ? node.withSpec(node.spec().withAvailability(Availability.PAUSE))
+        : node;
+  }
+}
