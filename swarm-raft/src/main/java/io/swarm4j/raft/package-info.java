@@ -1,4 +1,8 @@
-/** The log that replicates a swarm's state among its managers, on Apache Ratis. */
+/**
+ * The log that replicates a swarm's state among its managers, on Apache Ratis.
+ *
+ * <p>Programs do not need this package: a swarm with several managers sets it up.
+ */
 @NullMarked
 package io.swarm4j.raft;
 

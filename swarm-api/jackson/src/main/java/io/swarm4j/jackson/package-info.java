@@ -5,6 +5,9 @@
  *
  * <p>An absent field has its default, as in Java. Keys of the swarm and logins to registries are
  * never written.
+ *
+ * <p>Register {@link io.swarm4j.jackson.SwarmJackson2Module} or {@link
+ * io.swarm4j.jackson.SwarmJackson3Module} with your mapper.
  */
 @NullMarked
 package io.swarm4j.jackson;

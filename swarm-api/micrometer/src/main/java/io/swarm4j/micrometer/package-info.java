@@ -1,4 +1,8 @@
-/** The metrics of a swarm, for any registry of Micrometer. */
+/**
+ * The metrics of a swarm, for any registry of Micrometer.
+ *
+ * <p>Start with {@link io.swarm4j.micrometer.SwarmMetrics}.
+ */
 @NullMarked
 package io.swarm4j.micrometer;
 

@@ -15,6 +15,8 @@
  *
  * <p>Netty supplies the event loop and the buffers, but not the channels: a relay needs neither
  * pipelines nor promises per connection, and idle connections need no buffer at all.
+ *
+ * <p>Programs do not need this package: a swarm sets up its data plane by itself.
  */
 @Internal
 @NullMarked

@@ -8,6 +8,8 @@
  *
  * <p>Balancing is done by flat maps: one element per endpoint and slot, so that a change costs as
  * many elements as it concerns. See {@code NatTable} for their shape.
+ *
+ * <p>Programs do not need this package: a swarm sets up its data plane by itself.
  */
 @Internal
 @NullMarked
