@@ -7,6 +7,7 @@ import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ServiceSpec;
 import java.net.Socket;
+import java.net.URI;
 import java.time.Duration;
 
 public class Shop {
@@ -38,9 +39,10 @@ public class Shop {
       ServiceSpec caller = ServiceSpec.of("shop", "shop").withNetwork("back").withPort(7000, 3000);
       swarm.services().create(called);
       swarm.services().create(caller);
-      swarm.services().await("stock", Duration.ofSeconds(30));
-      swarm.services().await("shop", Duration.ofSeconds(30));
-      try (Socket client = new Socket(swarm.nodeAddresses().get("m1"), 7000)) {
+      swarm.services().awaitConverged("stock", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("shop", Duration.ofSeconds(30));
+      URI uri = swarm.services().uri("shop", 7000);
+      try (Socket client = new Socket(uri.getHost(), uri.getPort())) {
         System.out.println(new String(client.getInputStream().readAllBytes(), UTF_8));
       }
     }

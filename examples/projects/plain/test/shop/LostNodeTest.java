@@ -1,7 +1,5 @@
 package shop;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import io.swarm4j.Swarm;
 import io.swarm4j.junit.SwarmTest;
 import io.swarm4j.model.ServiceSpec;
@@ -11,8 +9,8 @@ class LostNodeTest {
   @SwarmTest(managers = 3, workers = 2)
   void itsTasksRunElsewhere(Swarm swarm) {
     swarm.services().create(ServiceSpec.of("web", "web:1").withReplicas(4));
-    swarm.services().await("web", Duration.ofSeconds(30));
+    swarm.services().awaitConverged("web", Duration.ofSeconds(30));
     swarm.nodes().halt("w1");
-    assertTrue(swarm.services().await("web", Duration.ofMinutes(1)).isConverged());
+    swarm.services().awaitConverged("web", Duration.ofMinutes(1));
   }
 }

@@ -29,7 +29,7 @@ public class Shop {
   @Bean
   ApplicationRunner services(Swarm swarm, @Value("${shop.port:7000}") int port) {
     return arguments ->
-        swarm.services().create(ServiceSpec.of("web", "greeter").withPort(port, 7000));
+        swarm.services().apply(ServiceSpec.of("web", "greeter").withPort(port, 7000));
   }
 
   @GetMapping("/services")

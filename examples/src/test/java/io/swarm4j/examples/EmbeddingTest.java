@@ -98,13 +98,11 @@ class EmbeddingTest {
               .order(UpdateOrder.START_FIRST)
               .monitor(Duration.ofMillis(500))
               .build();
-      swarm
-          .services()
-          .create(
-              ServiceSpec.of("web", "web").withReplicas(3).withUpdate(policy).withRollback(policy));
+      ServiceSpec web = ServiceSpec.of("web", "web").withUpdate(policy).withRollback(policy);
+      swarm.services().apply(web.withReplicas(3));
       swarm.services().scale("web", 5);
       swarm.services().update("web", spec -> spec.withImage("web:2"));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       swarm.services().rollback("web");
 
       swarm.services().await("web", Duration.ofSeconds(30));
@@ -190,8 +188,7 @@ class EmbeddingTest {
                   web.task().withPlacement(Placement.constrained("node.labels.disk==ssd"))));
       swarm.services().await("web", Duration.ofMillis(500));
 
-      Task task = swarm.services().tasks("web").get(0);
-      Explanation why = swarm.tasks().explain(task.id().toString());
+      Explanation why = swarm.tasks().explain("web.1");
       print(why);
       why.verdicts().forEach(this::print); // one for each node
       why.remedies().forEach(remedy -> print(remedy.text())); // what would give it a place
@@ -300,8 +297,7 @@ class EmbeddingTest {
         logs.stream().forEach(this::print); // web.1.<task id>@w1 | text
         print(LogGap.warning(logs.gaps()));
       }
-      ExecResult date =
-          swarm.tasks().exec(task.id().toString(), List.of("date"), Duration.ofSeconds(10));
+      ExecResult date = swarm.tasks().exec("web.1", List.of("date"), Duration.ofSeconds(10));
       print(date.exitCode() + " " + date.output());
 
       assertThat(printed.get(printed.size() - 1)).isEqualTo("0 today");
@@ -317,20 +313,14 @@ class EmbeddingTest {
     }
   }
 
-  private static ServiceSpec withSecret(String name, SecretReference secret) {
-    ServiceSpec spec = ServiceSpec.of(name, "web");
-    return spec.withTask(
-        spec.task().withContainer(spec.task().container().withSecrets(List.of(secret))));
-  }
-
   @Test
   void secrets() {
     try (Swarm swarm = start()) {
       swarm.secrets().create(SecretSpec.of("pass", "one"));
       SecretReference pass =
           new SecretReference("pass", FileTarget.of("db-password"), ChangePolicy.HOT);
-      swarm.services().create(withSecret("web", pass));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().apply(ServiceSpec.of("web", "web").withSecret(pass));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       Rotation rotation =
           swarm.secrets().rotate(SecretSpec.of("pass", "two"), Duration.ofSeconds(30));
       print(rotation.isComplete() ? "all have it" : "without: " + rotation.unconfirmed());

@@ -35,6 +35,11 @@ public interface Rebalance {
    */
   Rebalancing apply(RebalancePlan plan);
 
+  /** Asynchronous version of {@link #apply}. */
+  default CompletionStage<Rebalancing> applyAsync(RebalancePlan plan) {
+    throw new UnsupportedOperationException("applyAsync");
+  }
+
   /**
    * Ends the rebalancing that is under way. Tasks that have moved stay where they are.
    *
@@ -54,4 +59,9 @@ public interface Rebalance {
    * @return whether it ended in time
    */
   boolean await(Duration timeout);
+
+  /** Asynchronous version of {@link #await}. */
+  default CompletionStage<Boolean> awaitAsync(Duration timeout) {
+    throw new UnsupportedOperationException("awaitAsync");
+  }
 }

@@ -1,11 +1,13 @@
 package io.swarm4j;
 
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +32,23 @@ public interface Services {
 
   /** Asynchronous version of {@link #create}. */
   CompletionStage<Service> createAsync(ServiceSpec spec);
+
+  /**
+   * Creates the service, or updates the one of that name, in one atomic step. If the service has
+   * this spec already, nothing changes: it gets no new version, and a paused update stays paused.
+   * So every instance of a program can call this at every start, through any manager.
+   *
+   * <p>A spec whose {@code forceUpdate} is 0 keeps the service's counter, so that it does not
+   * replace the tasks again after a forced update.
+   */
+  default Service apply(ServiceSpec spec) {
+    throw new UnsupportedOperationException("apply");
+  }
+
+  /** Asynchronous version of {@link #apply(ServiceSpec)}. */
+  default CompletionStage<Service> applyAsync(ServiceSpec spec) {
+    throw new UnsupportedOperationException("applyAsync");
+  }
 
   /**
    * Changes a service's spec. If necessary, tasks are replaced under its update policy. An equal
@@ -75,7 +94,7 @@ public interface Services {
    */
   Service apply(ServicePlan plan);
 
-  /** Asynchronous version of {@link #apply}. */
+  /** Asynchronous version of {@link #apply(ServicePlan)}. */
   CompletionStage<Service> applyAsync(ServicePlan plan);
 
   /** Sets the number of replicas of a replicated service. */
@@ -137,6 +156,21 @@ public interface Services {
   /** The tasks of a service, by slot, newest first. */
   List<Task> tasks(String service);
 
+  /**
+   * Where clients reach a published TCP port of a service, such as {@code http://127.1.0.2:8080}:
+   * on a node that is ready or, for a port in host mode, on the node of a running task.
+   *
+   * @param port the published port; or the port that the tasks listen on, which also finds a port
+   *     that the swarm has chosen
+   * @return a URI with the scheme {@code http} and no path; clients of other protocols take its
+   *     host and port
+   * @throws io.swarm4j.model.NotFoundException if the service publishes no such port
+   * @throws io.swarm4j.model.UnavailableException if no node has the port yet
+   */
+  default URI uri(String service, int port) {
+    throw new UnsupportedOperationException("uri");
+  }
+
   /** The number of running, ready, starting and unhealthy tasks of a service. */
   ServiceHealth health(String service);
 
@@ -179,6 +213,28 @@ public interface Services {
   default CompletionStage<Convergence> awaitAsync(
       String service, Duration timeout, Duration steady) {
     return awaitAsync(service, timeout);
+  }
+
+  /**
+   * Like {@link #await(String, Duration)}, for callers that accept no other outcome.
+   *
+   * @throws ConflictException if the service has not converged; the message explains why
+   */
+  default Convergence.Converged awaitConverged(String service, Duration timeout) {
+    return converged(service, await(service, timeout));
+  }
+
+  /** Asynchronous version of {@link #awaitConverged}. */
+  default CompletionStage<Convergence.Converged> awaitConvergedAsync(
+      String service, Duration timeout) {
+    return awaitAsync(service, timeout).thenApply(outcome -> converged(service, outcome));
+  }
+
+  private static Convergence.Converged converged(String service, Convergence outcome) {
+    if (outcome instanceof Convergence.Converged converged) {
+      return converged;
+    }
+    throw new ConflictException("service " + service + " has not converged: " + outcome);
   }
 
   /**

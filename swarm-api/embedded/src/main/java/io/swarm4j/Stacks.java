@@ -2,12 +2,14 @@ package io.swarm4j;
 
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -75,6 +77,30 @@ public interface Stacks {
 
   /** Asynchronous version of {@link #await}. */
   CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout);
+
+  /**
+   * Like {@link #await}, for callers that accept no other outcome.
+   *
+   * @throws ConflictException if a service has not converged; the message explains each of those
+   */
+  default StackConvergence awaitConverged(String name, Duration timeout) {
+    return converged(name, await(name, timeout));
+  }
+
+  /** Asynchronous version of {@link #awaitConverged}. */
+  default CompletionStage<StackConvergence> awaitConvergedAsync(String name, Duration timeout) {
+    return awaitAsync(name, timeout).thenApply(outcome -> converged(name, outcome));
+  }
+
+  private static StackConvergence converged(String name, StackConvergence outcome) {
+    if (outcome.isConverged()) {
+      return outcome;
+    }
+    Map<String, Convergence> behind = new LinkedHashMap<>(outcome.services());
+    behind.values().removeIf(Convergence::isConverged);
+    throw new ConflictException(
+        "stack " + name + " has not converged:\n" + new StackConvergence(behind));
+  }
 
   /** What happens to services that are no longer in the file of their stack. */
   enum Leftovers {

@@ -44,8 +44,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * try (Swarm swarm = Swarm.builder().managers(1).workers(2).image("hello", task -> task.awaitStop()).start()) {
- *   swarm.services().create(ServiceSpec.of("web", "hello").withReplicas(3));
- *   swarm.services().await("web", Duration.ofSeconds(10));
+ *   swarm.services().apply(ServiceSpec.of("web", "hello").withReplicas(3));
+ *   swarm.services().awaitConverged("web", Duration.ofSeconds(10));
  * }
  * }</pre>
  *
@@ -202,7 +202,12 @@ public final class Swarm implements AutoCloseable {
    * @see io.swarm4j.model.FeatureLevel
    */
   public Cluster finishUpgrade() {
-    return engine.join(engine.finishUpgrade());
+    return engine.join(finishUpgradeAsync());
+  }
+
+  /** Asynchronous version of {@link #finishUpgrade}. */
+  public CompletionStage<Cluster> finishUpgradeAsync() {
+    return engine.finishUpgrade();
   }
 
   /** The newest committed state, as an immutable snapshot. Getting it is cheap. */

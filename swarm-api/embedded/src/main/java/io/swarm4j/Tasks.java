@@ -12,7 +12,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The tasks of a swarm, named by id or unique id prefix. Thread-safe. */
+/**
+ * The tasks of a swarm. Thread-safe.
+ *
+ * <p>You can name a task by id, name or unique id prefix. A name is that of a slot: {@code web.1},
+ * or for a global service or job {@code agent.w1}, with the host name or id of the node. It means
+ * the task that serves in that slot now, or else the slot's newest task. With the task's id at its
+ * end, as in logs, a name means that very task.
+ */
 public interface Tasks {
 
   /** One task. */

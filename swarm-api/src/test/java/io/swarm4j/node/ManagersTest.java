@@ -18,6 +18,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
@@ -64,6 +65,22 @@ class ManagersTest {
   @AfterEach
   void tearDown() {
     nodes.close();
+  }
+
+  @Test
+  void managersThatApplyTheSameSpecAtOnceStoreItOnce() {
+    SwarmNode first = nodes.manager();
+    List<SwarmNode> all = List.of(first, nodes.manager(first, "second"));
+
+    for (int replicas = 0; replicas < 4; replicas++) {
+      ServiceSpec spec = TestNodes.idle("web", replicas % 2);
+      all.stream()
+          .map(node -> node.swarm().services().applyAsync(spec).toCompletableFuture())
+          .toList()
+          .forEach(applied -> assertThat(applied.join().spec()).isEqualTo(spec));
+    }
+
+    assertThat(first.swarm().services().get("web").history()).hasSize(3);
   }
 
   private static boolean becomes(SwarmNode manager, NodeId id, NodeRole role) {

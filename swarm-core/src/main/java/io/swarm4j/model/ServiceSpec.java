@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -192,6 +193,32 @@ public record ServiceSpec(
   /** The same service with other arguments for its tasks. */
   public ServiceSpec withArgs(String... args) {
     return withContainer(task.container().withArgs(List.of(args)));
+  }
+
+  /** The same service with another time between a task's stop signal and its kill. */
+  public ServiceSpec withStopGrace(Duration grace) {
+    return withContainer(task.container().withStopGracePeriod(grace));
+  }
+
+  /** The same service with a health check for its tasks, instead of that of the image. */
+  public ServiceSpec withHealthCheck(HealthCheck check) {
+    return withContainer(task.container().withHealth(check));
+  }
+
+  /** The same service with one more secret, which its tasks read under the secret's name. */
+  public ServiceSpec withSecret(String secret) {
+    return withSecret(SecretReference.of(secret));
+  }
+
+  /** The same service with one more secret; replaces an earlier one in the same file. */
+  public ServiceSpec withSecret(SecretReference secret) {
+    String path = secret.file().pathIn(FileTarget.SECRETS);
+    List<SecretReference> secrets = new ArrayList<>(task.container().secrets());
+    secrets.replaceAll(old -> old.file().pathIn(FileTarget.SECRETS).equals(path) ? secret : old);
+    if (!secrets.contains(secret)) {
+      secrets.add(secret);
+    }
+    return withContainer(task.container().withSecrets(secrets));
   }
 
   /**

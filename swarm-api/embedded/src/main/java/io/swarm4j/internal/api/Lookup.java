@@ -11,11 +11,14 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -58,10 +61,50 @@ final class Lookup {
 
   static Task task(State state, String key) {
     Task meant = taskWithId(state, key);
+    if (meant == null) {
+      meant = taskNamed(state, key);
+    }
     if (meant != null) {
       return meant;
     }
     return find("task", key, state.tasks(), task -> task.id().toString());
+  }
+
+  /** The task that {@code service.slot} or {@code service.slot.id} means; null if there is none. */
+  private static @Nullable Task taskNamed(State state, String name) {
+    int first = name.indexOf('.');
+    if (first < 0) {
+      return null;
+    }
+    int last = name.lastIndexOf('.');
+    Task exact = taskWithId(state, name.substring(last + 1));
+    if (exact != null) {
+      return state.nameOf(exact).equalsIgnoreCase(name.substring(0, last)) ? exact : null;
+    }
+    Service service = state.serviceNamed(name.substring(0, first));
+    if (service == null) {
+      return null;
+    }
+    return slots(state, service, name.substring(first + 1)).stream()
+        .flatMap(slot -> state.tasksIn(service.id(), slot).stream())
+        .max(
+            Comparator.comparing(
+                    (Task task) -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+                .thenComparingLong(Task::generation))
+        .orElse(null);
+  }
+
+  /** The slots that a number, or the id or host name of a node, stands for. */
+  private static List<SlotKey> slots(State state, Service service, String key) {
+    if (!service.spec().mode().isGlobal()) {
+      return key.matches("[0-9]{1,9}")
+          ? List.of(new SlotKey.Numbered(Integer.parseInt(key)))
+          : List.of();
+    }
+    return state.nodes().stream()
+        .filter(node -> node.hostname().equalsIgnoreCase(key) || node.id().toString().equals(key))
+        .<SlotKey>map(node -> new SlotKey.OnNode(node.id()))
+        .toList();
   }
 
   /** The task with a whole id; null if there is none. */

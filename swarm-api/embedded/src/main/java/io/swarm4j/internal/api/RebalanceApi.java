@@ -28,17 +28,21 @@ public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override
   public Rebalancing apply(RebalancePlan plan) {
-    return engine.join(
-        engine.submit(
-            tx -> {
-              if (!plan(tx).moves().equals(plan.moves())) {
-                throw new ConflictException(
-                    "the swarm has changed since revision "
-                        + plan.revision()
-                        + ", and other tasks would move now; make the plan again");
-              }
-              return start(tx);
-            }));
+    return engine.join(applyAsync(plan));
+  }
+
+  @Override
+  public CompletionStage<Rebalancing> applyAsync(RebalancePlan plan) {
+    return engine.submit(
+        tx -> {
+          if (!plan(tx).moves().equals(plan.moves())) {
+            throw new ConflictException(
+                "the swarm has changed since revision "
+                    + plan.revision()
+                    + ", and other tasks would move now; make the plan again");
+          }
+          return start(tx);
+        });
   }
 
   @Override
@@ -90,6 +94,11 @@ public record RebalanceApi(Host engine) implements Rebalance {
   @Override
   public boolean await(Duration timeout) {
     return engine.await(view -> !isUnderWay(view), timeout);
+  }
+
+  @Override
+  public CompletionStage<Boolean> awaitAsync(Duration timeout) {
+    return engine.awaitAsync(view -> !isUnderWay(view), timeout);
   }
 
   private static boolean isUnderWay(State state) {

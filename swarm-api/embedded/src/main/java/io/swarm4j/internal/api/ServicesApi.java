@@ -31,6 +31,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
+import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -70,6 +71,33 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
                   ReferenceWarnings.log(tx, spec);
                   return created(tx, pins.pin(spec, null), engine.ids().service());
                 }));
+  }
+
+  @Override
+  public Service apply(ServiceSpec spec) {
+    return engine.join(applyAsync(spec));
+  }
+
+  @Override
+  public CompletionStage<Service> applyAsync(ServiceSpec spec) {
+    // A request that writes nothing never reaches the leader, so it must not see a stale state.
+    return engine.forUsers(
+        ImagePins.ask(registry, List.of(spec))
+            .thenCombine(engine.caughtUp(), (pins, current) -> pins)
+            .thenCompose(Actor.keep(pins -> engine.submit(tx -> applied(tx, spec, pins)))));
+  }
+
+  private Service applied(Transaction tx, ServiceSpec spec, ImagePins pins) {
+    Service present = tx.serviceNamed(spec.name());
+    if (present == null) {
+      ReferenceWarnings.log(tx, spec);
+      return created(tx, pins.pin(spec, null), engine.ids().service());
+    }
+    ServiceSpec wanted = pins.pin(spec, present.spec());
+    if (wanted.task().forceUpdate() == 0) {
+      wanted = wanted.withTask(wanted.task().withForceUpdate(present.spec().task().forceUpdate()));
+    }
+    return wanted.equals(present.spec()) ? present : changed(tx, present, wanted);
   }
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {
@@ -314,6 +342,13 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   @Override
   public List<Task> tasks(String service) {
     return engine.view().tasksOf(get(service).id()).stream().sorted(BY_SLOT_NEWEST_FIRST).toList();
+  }
+
+  @Override
+  public URI uri(String service, int port) {
+    View view = engine.view();
+    return new PublishedPorts(view, Lookup.service(view, service), engine.nodeAddresses().keySet())
+        .uri(port);
   }
 
   @Override

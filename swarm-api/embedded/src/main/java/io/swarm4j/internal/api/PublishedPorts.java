@@ -1,0 +1,101 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import java.net.URI;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds an address at which clients reach a published port of a service.
+ *
+ * @param running host names of the nodes that run in this process; empty if nodes run elsewhere
+ */
+record PublishedPorts(View view, Service service, Set<String> running) {
+
+  /** The leader comes first: it has just answered, so it is known to be alive. */
+  private static final Comparator<Node> BEST_FIRST =
+      Comparator.comparing((Node node) -> node.manager() == null || !node.manager().leader())
+          .thenComparing(Node::hostname);
+
+  URI uri(int number) {
+    List<PortSpec> declared = service.spec().endpoint().ports();
+    PortSpec port =
+        find(service.endpoint().ports(), number)
+            .or(() -> find(declared, number))
+            .orElseThrow(() -> notPublished(number, declared));
+    return view.nodes().stream()
+        .filter(node -> port.published() != 0 && isUp(node) && isOpenOn(node, port))
+        .sorted(BEST_FIRST)
+        .map(node -> uri(host(node, port), port.published()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UnavailableException(
+                    "port "
+                        + number
+                        + " of service "
+                        + service.name()
+                        + " is not open on any node; await the service first"));
+  }
+
+  private static Optional<PortSpec> find(List<PortSpec> ports, int number) {
+    return Stream.concat(
+            ports.stream().filter(port -> number != 0 && port.published() == number),
+            ports.stream().filter(port -> port.target() == number))
+        .filter(port -> port.protocol() == PortSpec.Protocol.TCP)
+        .findFirst();
+  }
+
+  private NotFoundException notPublished(int number, List<PortSpec> declared) {
+    List<String> others =
+        declared.stream()
+            .map(port -> port.published() + ":" + port.target() + "/" + port.protocol())
+            .toList();
+    return new NotFoundException(
+        "service "
+            + service.name()
+            + " publishes no TCP port "
+            + number
+            + (others.isEmpty() ? "" : ", only " + String.join(", ", others))
+            + "; publish it with ServiceSpec.withPort");
+  }
+
+  private boolean isUp(Node node) {
+    return node.status().state() == Node.NodeState.READY
+        && !node.status().address().isEmpty()
+        && (running.isEmpty() || running.contains(node.hostname()));
+  }
+
+  private boolean isOpenOn(Node node, PortSpec port) {
+    return port.publishMode() == PortSpec.PublishMode.INGRESS
+        || view.tasksOn(node.id()).stream()
+            .filter(task -> task.serviceId().equals(service.id()))
+            .anyMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING);
+  }
+
+  /** The node's address, unless the port is bound to other addresses only. */
+  private static String host(Node node, PortSpec port) {
+    String own = node.status().address();
+    List<String> addresses = port.bind().stream().filter(PublishedPorts::isOneAddress).toList();
+    return addresses.isEmpty() || addresses.size() < port.bind().size() || addresses.contains(own)
+        ? own
+        : addresses.get(0);
+  }
+
+  private static boolean isOneAddress(String bind) {
+    return (bind.contains(":") || bind.matches("[0-9.]+")) && !bind.matches("[0.:]+");
+  }
+
+  private static URI uri(String host, int port) {
+    return URI.create("http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+  }
+}
