@@ -30,6 +30,11 @@ module io.swarm4j.core {
   exports io.swarm4j.store.codec to
       io.swarm4j.node,
       io.swarm4j.raft;
+  exports io.swarm4j.text.internal to
+      io.swarm4j,
+      io.swarm4j.engine,
+      io.swarm4j.network,
+      io.swarm4j.server;
   exports io.swarm4j.store.history to
       io.swarm4j;
 }

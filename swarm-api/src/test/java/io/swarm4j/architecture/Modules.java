@@ -19,6 +19,7 @@ final class Modules {
           "security",
           "event",
           "stream",
+          "text",
           "sim");
   static final String[] SCHEDULER = packages("scheduler");
   static final String[] NETWORK = packages("network");

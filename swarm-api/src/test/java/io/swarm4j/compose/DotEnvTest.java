@@ -3,6 +3,8 @@ package io.swarm4j.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.text.internal.TextFile;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,13 @@ class DotEnvTest {
         "plain ~ plain",
         "  a b   # remark ~ a b",
         "a#b ~ a#b",
+        "#ff0000 ~ #ff0000",
+        "#ff0000 # red ~ #ff0000",
+        "'Ann\\'s' # shop ~ Ann's",
+        "'a\\\\' ~ a\\\\",
+        "'a\\\\\\'b' ~ a\\\\'b",
+        "\"a\\\\\" ~ a\\",
+        "\"a\\0101\\'\" ~ aA\\'",
         "$CITY.$ZONE ~ Graz.at",
         "http://${CITY}/${PORT:-80} ~ http://Graz/80",
         "\"${CITY} \\\"x\\\" \\$CITY\" # remark ~ Graz \"x\" $CITY",
@@ -40,6 +49,40 @@ class DotEnvTest {
   void valuesAreExpandedUnlessInSingleQuotes(String written, String expected) {
     assertThat(value(written)).isEqualTo(expected);
     assertThat(warnings).isEmpty();
+  }
+
+  @Test
+  void aCommentInPlaceOfAValueLeavesItEmptyWithAWarning() {
+    assertThat(read("A= # fill in\nB = #ff0000\n", Map.of()))
+        .isEqualTo(Map.of("A", "", "B", "#ff0000"));
+    assertThat(warnings).singleElement().asString().startsWith("1: the value is empty");
+  }
+
+  @Test
+  void anotherEncodingIsRefusedOutsideCommentsOnly() {
+    String comments = "# Gr\u00f6\u00dfe\nA=1 # \u00e4\nB='2' # \u00e4\nC # \u00e4\n";
+    assertThat(read(latin1(comments), Map.of())).isEqualTo(Map.of("A", "1", "B", "2"));
+    for (String line : List.of("A=\u00e4", "A='\u00e4'", "A=\"\u00e4\"", "\u00e4=1")) {
+      assertThatThrownBy(() -> read(latin1("\n" + line + "\n"), Map.of()))
+          .hasMessage("line 2 is not UTF-8 text; save the file as UTF-8");
+    }
+  }
+
+  private static String latin1(String text) {
+    return TextFile.decode(text.getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  @Test
+  void theExpansionOfAllLinesTogetherIsLimited() {
+    String large = "A=" + "x".repeat(1 << 20) + "\n";
+    for (String lines :
+        List.of(
+            "A=xx\n" + "A=$A$A\n".repeat(60),
+            large + "B=" + "$A".repeat(9999),
+            large + "B=$A\n".repeat(9999))) {
+      assertThatThrownBy(() -> read(lines, Map.of()))
+          .hasMessageContaining("variables expand to more than 16777216 characters");
+    }
   }
 
   @Test

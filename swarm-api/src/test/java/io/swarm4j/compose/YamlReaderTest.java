@@ -248,7 +248,7 @@ class YamlReaderTest {
 
     assertThat(ComposeFile.read(marked, options).services()).hasSize(1);
     assertThatThrownBy(() -> ComposeFile.read(latin, options))
-        .hasMessage(latin + ":1:1: the compose file is not UTF-8 text; save it as UTF-8");
+        .hasMessage(latin + ":1:1: line 1 is not UTF-8 text; save the file as UTF-8");
     assertThatThrownBy(() -> ComposeFile.read(large, options))
         .hasMessage(large + ":1:1: the compose file is larger than 4194304 bytes: " + large);
     assertThatThrownBy(() -> ComposeFile.read(folder.resolve("none.yml"), options))

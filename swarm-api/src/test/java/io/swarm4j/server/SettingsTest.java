@@ -13,6 +13,8 @@ import java.util.Map;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
 
 /** What a node is told by its configuration file, the environment and its options. */
@@ -44,6 +46,78 @@ class SettingsTest {
     assertThat(read.<String>matchedOptionValue("--listen", "")).isEqualTo("127.0.0.1:2");
     assertThat(read.<String>matchedOptionValue("--advertise", "")).isEqualTo("127.0.0.1:9");
     assertThat(read.<Boolean>matchedOptionValue("--init", false)).isTrue();
+  }
+
+  private static Path data(Path file) {
+    return parse(Map.of(), "--config", file.toString()).matchedOptionValue("--data", Path.of(""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"DIR # fast", "DIR\t#fast", "\"DIR\"", "'DIR'# fast", "DIR \t", "DIR\u00a0"})
+  void commentsQuotesAndBlanksAreNotPartOfAPath(String written) throws IOException {
+    Path state = Files.createDirectory(folder.resolve("state"));
+
+    assertThat(data(file("data = " + written.replace("DIR", state.toString())))).isEqualTo(state);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "DIR#fast",
+        "DIR ; fast",
+        "DIR // fast",
+        "DIR;",
+        "DIR\"",
+        "\"DIR",
+        "'DIR' x",
+        "\u201cDIR\u201d",
+        "",
+        "# DIR",
+        "~/state",
+        "$HOME/state",
+        "= DIR"
+      })
+  void aMistypedDataDirectoryIsRefused(String written) throws IOException {
+    Path state = Files.createDirectory(folder.resolve("state"));
+    Path file = file("init = true\ndata = " + written.replace("DIR", state.toString()));
+
+    assertThatThrownBy(() -> data(file)).hasMessageStartingWith(file + ":2: ");
+  }
+
+  @Test
+  void aVariableWithACommentAfterTheDataDirectoryIsRefused() {
+    assertThatThrownBy(() -> parse(Map.of("SWARM_DATA", folder + " # fast")))
+        .hasMessageStartingWith("the variable SWARM_DATA: ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"state # fast", "disk #2/state", "state\u00a0"})
+  void aDirectoryWithACommentInItsNameNeedsQuotes(String name) throws IOException {
+    Path literal = Files.createDirectories(folder.resolve(name));
+
+    assertThatThrownBy(() -> data(file("data = " + literal)))
+        .hasMessageContaining("node.conf:1: '" + literal + "' is read as ")
+        .hasMessageContaining("in quotes");
+    assertThat(data(file("data = \"" + literal + "\""))).isEqualTo(literal);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a#b", "my state", "ann's"})
+  void aPathMayHaveBlanksHashesAndQuotesWithin(String name) throws IOException {
+    assertThat(data(file("data = " + folder.resolve(name)))).isEqualTo(folder.resolve(name));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "ISO-8859-1"})
+  void theFileMayBeInAnyEncoding(String charset) throws IOException {
+    String text = "# Gr\u00f6\u00dfe\r\njoin = '@/run/token' 127.0.0.1:2377 # \u00fcber m1\r\n";
+    Path file = Files.write(folder.resolve("node.conf"), text.getBytes(charset));
+
+    assertThat(
+            parse(Map.of(), "--config", file.toString())
+                .<List<String>>matchedOptionValue("--join", List.of()))
+        .containsExactly("@/run/token", "127.0.0.1:2377");
   }
 
   @Test

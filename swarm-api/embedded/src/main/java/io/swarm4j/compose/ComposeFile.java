@@ -1,6 +1,7 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.text.internal.TextFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,10 +48,16 @@ public final class ComposeFile {
     Files reader = new Files(parent);
     Map<String, String> texts = new LinkedHashMap<>();
     for (Path file : files) {
+      String text;
       try {
-        texts.put(file.toString(), reader.text(file.toAbsolutePath().normalize()));
+        text = reader.text(file.toAbsolutePath().normalize());
       } catch (IllegalArgumentException unreadable) {
         throw refuse(file.toString(), "the compose file " + unreadable.getMessage());
+      }
+      try {
+        texts.put(file.toString(), TextFile.requireValid(text, 1)); // YAML allows no other bytes
+      } catch (IllegalArgumentException invalid) {
+        throw refuse(file.toString(), String.valueOf(invalid.getMessage()));
       }
     }
     return parse(texts, options, new Files(options.directory().orElse(parent)), true);

@@ -1,18 +1,24 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.text.internal.TextFile;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The file {@code .env} beside a compose file, as {@code docker compose} reads it.
  *
  * <p>Lines are {@code NAME=value} or {@code NAME: value}, with or without {@code export}. Variables
- * in a value are expanded, but for single quotes; quoted values may go on over several lines.
+ * in a value are expanded, but for single quotes; quoted values may span several lines.
  */
 final class DotEnv {
-  private static final Map<Character, Character> ESCAPES =
-      Map.of('n', '\n', 'r', '\r', 't', '\t', '"', '"', '\\', '\\', '$', '$');
+  /** What may follow a backslash in double quotes, and at the same index what it stands for. */
+  private static final String ESCAPES = "abfnrtv\"\\$";
+
+  private static final String ESCAPED = "\007\b\f\n\r\t\013\"\\$";
+  private static final Pattern OCTAL = Pattern.compile("0([0-3][0-7]{2})");
 
   private final String text;
   private final Map<String, String> environment;
@@ -21,6 +27,7 @@ final class DotEnv {
   private int at;
   private int counted;
   private int lines = 1;
+  private long produced;
 
   private DotEnv(
       String text, Map<String, String> environment, BiConsumer<Integer, String> warnings) {
@@ -50,7 +57,7 @@ final class DotEnv {
     while (at < text.length()) {
       if (text.charAt(at) == '#') {
         at = lineEnd();
-      } else if (Character.isWhitespace(text.charAt(at))) {
+      } else if (TextFile.isBlank(text.charAt(at))) {
         at++;
       } else {
         return true;
@@ -69,13 +76,17 @@ final class DotEnv {
     int separator = separator(rest);
     String name = (separator < 0 ? rest.replaceFirst("\\s#.*", "") : rest.substring(0, separator));
     at += separator < 0 ? rest.length() : separator + 1;
-    name = name.strip();
-    if (name.isEmpty() || name.chars().anyMatch(Character::isWhitespace)) {
+    name = TextFile.requireValid(TextFile.strip(name), line);
+    if (name.isEmpty() || name.chars().anyMatch(TextFile::isBlank)) {
       throw new IllegalArgumentException(
           "line " + line + " is not NAME=value: the name is empty or has blanks");
     }
     String value = separator < 0 ? environment.get(name) : value(line);
     if (value != null) {
+      produced += value.length();
+      if (produced > Limits.PRODUCED) {
+        throw at(line, new Interpolation.LimitException());
+      }
       variables.put(name, value);
     }
   }
@@ -91,47 +102,76 @@ final class DotEnv {
   }
 
   private String value(int line) {
-    while (at < text.length() && " \t".indexOf(text.charAt(at)) >= 0) {
+    int begin = at;
+    while (at < text.length() && text.charAt(at) != '\n' && TextFile.isBlank(text.charAt(at))) {
       at++;
     }
     char first = at < text.length() ? text.charAt(at) : '\n';
     if (first == '"' || first == '\'') {
       return quoted(first, line);
     }
+    boolean afterBlank = at > begin;
     String value = text.substring(at, lineEnd());
     at += value.length();
-    int comment = value.startsWith("#") ? 0 : value.indexOf(" #");
-    return expand((comment < 0 ? value : value.substring(0, comment)).strip(), line);
+    if (afterBlank && (value.equals("#") || value.startsWith("# "))) {
+      warnings.accept(
+          line,
+          "the value is empty, but docker compose takes the comment for it; write \"\" before the"
+              + " comment");
+      return "";
+    }
+    int comment = value.indexOf(" #");
+    String written = TextFile.strip(comment < 0 ? value : value.substring(0, comment));
+    return expand(TextFile.requireValid(written, line), line);
   }
 
-  /** Goes on to the closing quote, over lines if need be. */
+  /** Reads up to the closing quote, over several lines if need be. */
   private String quoted(char quote, int line) {
+    int end = at + 1;
+    while (end < text.length() && text.charAt(end) != quote) {
+      end += text.charAt(end) == '\\' ? 2 : 1;
+    }
+    if (end >= text.length()) {
+      throw new IllegalArgumentException(
+          "line "
+              + line
+              + " begins with a quote that is not closed: "
+              + quote
+              + " (a quote after a backslash belongs to the value)");
+    }
+    String written = TextFile.requireValid(text.substring(at + 1, end), line);
+    at = end + 1;
+    String rest = TextFile.strip(text.substring(at, lineEnd()));
+    if (!rest.isEmpty() && !rest.startsWith("#")) {
+      throw new IllegalArgumentException(
+          "line "
+              + line()
+              + " continues after the closing quote"
+              + (line() == line ? "" : " of the value that begins in line " + line)
+              + "; quote the whole value");
+    }
+    at = lineEnd();
+    return quote == '\'' ? written.replace("\\'", "'") : expand(unescape(written), line);
+  }
+
+  /** Replaces the escapes of a value in double quotes; a dollar sign is escaped for expansion. */
+  private static String unescape(String written) {
     StringBuilder value = new StringBuilder();
-    for (int i = at + 1; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == quote) {
-        at = i + 1;
-        String rest = text.substring(at, lineEnd()).strip();
-        if (!rest.isEmpty() && !rest.startsWith("#")) {
-          throw new IllegalArgumentException(
-              "line " + line() + " continues after the closing quote; quote the whole value");
-        }
-        at = lineEnd();
-        return quote == '\'' ? value.toString() : expand(value.toString(), line);
-      }
-      Character escaped =
-          c == '\\' && quote == '"' && i + 1 < text.length()
-              ? ESCAPES.get(text.charAt(i + 1))
-              : null;
-      if (escaped == null) {
-        value.append(c);
-      } else {
-        value.append(escaped == '$' ? "$$" : escaped.toString());
+    Matcher octal = OCTAL.matcher(written);
+    for (int i = 0; i < written.length(); i++) {
+      char c = written.charAt(i);
+      int escape = c == '\\' ? ESCAPES.indexOf(written.charAt(i + 1)) : -1;
+      if (escape >= 0) {
+        value.append(ESCAPED.charAt(escape) == '$' ? "$" : "").append(ESCAPED.charAt(escape));
         i++;
+      } else if (c == '\\' && octal.region(i + 1, written.length()).lookingAt()) {
+        value.append((char) Integer.parseInt(octal.group(1), 8));
+        i = octal.end() - 1;
+      } else {
+        value.append(c);
       }
     }
-    throw new IllegalArgumentException(
-        "line " + line + " begins with a quote that is not closed: " + quote);
+    return value.toString();
   }
 
   private String expand(String value, int line) {
@@ -150,8 +190,12 @@ final class DotEnv {
                       + " is not set; if the dollar sign begins no variable, put the value in"
                       + " single quotes"));
     } catch (IllegalArgumentException malformed) {
-      throw new IllegalArgumentException("line " + line + ": " + malformed.getMessage(), malformed);
+      throw at(line, malformed);
     }
+  }
+
+  private static IllegalArgumentException at(int line, IllegalArgumentException cause) {
+    return new IllegalArgumentException("line " + line + ": " + cause.getMessage(), cause);
   }
 
   private int lineEnd() {

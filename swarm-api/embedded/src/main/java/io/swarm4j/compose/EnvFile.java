@@ -1,5 +1,6 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.text.internal.TextFile;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -25,6 +26,7 @@ final class EnvFile {
       if (content.isBlank() || content.startsWith("#")) {
         continue;
       }
+      TextFile.requireValid(content, number);
       int equals = content.indexOf('=');
       String name = equals < 0 ? content.stripTrailing() : content.substring(0, equals);
       if (name.isEmpty() || name.chars().anyMatch(Character::isWhitespace)) {

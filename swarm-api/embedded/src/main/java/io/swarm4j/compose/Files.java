@@ -1,11 +1,8 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -69,37 +66,16 @@ final class Files {
   }
 
   /**
-   * The content of a file as text: UTF-8, or UTF-16 or UTF-32 as its first bytes tell.
+   * The content of a file as {@linkplain TextFile text}, whose parts are yet to be validated.
    *
-   * @throws IllegalArgumentException if it cannot be read or is no such text
+   * @throws IllegalArgumentException if it cannot be read or is not text
    */
   String text(Path path) {
     byte[] bytes = bytes(path);
-    Charset charset = charset(bytes);
     try {
-      String text = charset.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith("\uFEFF") ? text.substring(1) : text;
-    } catch (CharacterCodingException malformed) {
-      throw new IllegalArgumentException(
-          "is not " + charset.name() + " text; save it as UTF-8", malformed);
+      return TextFile.decode(bytes);
+    } catch (IllegalArgumentException binary) {
+      throw new IllegalArgumentException("is not text: " + binary.getMessage(), binary);
     }
-  }
-
-  /** The encoding by byte order mark, or by the zeros of a first letter that is ASCII. */
-  private static Charset charset(byte[] bytes) {
-    int first = 0;
-    for (int i = 0; i < 4; i++) {
-      first = first << 8 | (i < bytes.length ? bytes[i] & 0xff : 1);
-    }
-    if (first == 0x0000feff || first >>> 8 == 0) {
-      return Charset.forName("UTF-32BE");
-    } else if (first == 0xfffe0000 || (first & 0xffffff) == 0) {
-      return Charset.forName("UTF-32LE");
-    } else if (first >>> 16 == 0xfeff || first >>> 24 == 0) {
-      return StandardCharsets.UTF_16BE;
-    } else if (first >>> 16 == 0xfffe || (first >>> 16 & 0xff) == 0) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return StandardCharsets.UTF_8;
   }
 }

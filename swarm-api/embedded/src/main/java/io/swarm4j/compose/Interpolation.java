@@ -18,12 +18,25 @@ final class Interpolation {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
   private static final int DEEPEST = 16;
 
+  /** Variables have produced more than a whole file may. */
+  static final class LimitException extends IllegalArgumentException {
+    private static final long serialVersionUID = 1L;
+
+    LimitException() {
+      super(
+          "variables expand to more than "
+              + Limits.PRODUCED
+              + " characters; use fewer or shorter ones");
+    }
+  }
+
   private final Function<String, @Nullable String> variables;
   private final Consumer<String> unset;
   private final Runnable lone;
   private final String text;
   private final boolean bareDollars;
   private int at;
+  private long produced;
 
   private Interpolation(
       Function<String, @Nullable String> variables,
@@ -76,7 +89,12 @@ final class Interpolation {
         return out.toString();
       }
       at++;
-      out.append(c == '$' ? variable(wanted, inBraces, depth) : String.valueOf(c));
+      String part = c == '$' ? variable(wanted, inBraces, depth) : String.valueOf(c);
+      produced += part.length();
+      if (produced > Limits.PRODUCED) {
+        throw new LimitException();
+      }
+      out.append(part);
     }
     if (inBraces) {
       throw malformed();

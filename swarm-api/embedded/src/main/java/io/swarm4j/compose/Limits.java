@@ -1,11 +1,13 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.text.internal.TextFile;
+
 /** Bounds that keep a hostile or broken file from exhausting the reader. */
 final class Limits {
   private Limits() {}
 
   /** Largest compose file, and largest file that it names, in bytes. */
-  static final int FILE_BYTES = 4 << 20;
+  static final int FILE_BYTES = TextFile.MAX_BYTES;
 
   /** Deepest nesting of lists and mappings. */
   static final int DEPTH = 64;

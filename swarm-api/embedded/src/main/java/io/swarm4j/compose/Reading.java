@@ -116,6 +116,9 @@ final class Reading {
         spend(at, text.length());
       }
       return text;
+    } catch (Interpolation.LimitException tooLong) {
+      at.fault(Code.INVALID, "", String.valueOf(tooLong.getMessage()));
+      throw exception();
     } catch (IllegalArgumentException malformed) {
       at.fault(Code.INVALID, raw, "'" + Value.shorten(raw) + "': " + malformed.getMessage());
       return null;
@@ -134,8 +137,16 @@ final class Reading {
 
   /** The same without a word; a text that is malformed stays as it is. */
   String quietly(String raw) {
+    if (produced > Limits.PRODUCED) {
+      return raw; // the next value that is read refuses the file
+    }
     try {
-      return Interpolation.apply(raw, variables, unset -> {}, () -> {});
+      String text = Interpolation.apply(raw, variables, unset -> {}, () -> {});
+      produced += text.equals(raw) ? 0 : text.length();
+      return text;
+    } catch (Interpolation.LimitException tooLong) {
+      produced += Limits.PRODUCED + 1;
+      return raw;
     } catch (IllegalArgumentException malformed) {
       return raw;
     }

@@ -4,7 +4,11 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.swarm4j.model.SwarmException;
-import java.nio.file.Files;
+import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.text.internal.TextFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLException;
@@ -21,22 +25,26 @@ import org.jspecify.annotations.Nullable;
 public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthority) {
 
   SslContext context() {
-    for (Path file : files()) {
-      if (!Files.isReadable(file)) {
-        throw new SwarmException("cannot read " + file + ", which TLS needs");
-      }
-    }
     try {
       SslContextBuilder builder =
-          SslContextBuilder.forServer(certificate.toFile(), key.toFile())
-              .protocols("TLSv1.3", "TLSv1.2");
+          SslContextBuilder.forServer(pem(certificate), pem(key)).protocols("TLSv1.3", "TLSv1.2");
       if (clientAuthority != null) {
-        builder.trustManager(clientAuthority.toFile()).clientAuth(ClientAuth.REQUIRE);
+        builder.trustManager(pem(clientAuthority)).clientAuth(ClientAuth.REQUIRE);
       }
       return builder.build();
     } catch (SSLException | IllegalArgumentException unusable) {
       throw new SwarmException(
           "TLS cannot be set up from " + files() + ": " + unusable.getMessage(), unusable);
+    }
+  }
+
+  private static InputStream pem(Path file) {
+    try {
+      return new ByteArrayInputStream(TextFile.pem(file));
+    } catch (IOException unreadable) {
+      throw new SwarmException(
+          "cannot read " + file + ", which TLS needs: " + FileErrors.reason(unreadable, file),
+          unreadable);
     }
   }
 

@@ -17,9 +17,16 @@ public final class CommandLineRunner {
    * @return the exit code
    */
   public static int execute(CommandLine line, String... args) {
-    return line.setExecutionExceptionHandler(CommandLineRunner::failed)
+    String[] expanded;
+    try {
+      expanded = ArgumentFiles.expand(line, args);
+    } catch (ParameterException unreadable) {
+      return misused(unreadable, args);
+    }
+    return line.setExpandAtFiles(false)
+        .setExecutionExceptionHandler(CommandLineRunner::failed)
         .setParameterExceptionHandler(CommandLineRunner::misused)
-        .execute(args);
+        .execute(expanded);
   }
 
   /** Says what is wrong, and where the options are listed: the list itself would hide it. */

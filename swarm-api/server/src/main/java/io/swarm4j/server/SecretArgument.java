@@ -1,8 +1,8 @@
 package io.swarm4j.server;
 
 import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,12 +30,12 @@ final class SecretArgument {
     if (value == null || value.isBlank()) {
       throw new TypeConversionException("'-' stands for the variable " + variable + ": set it");
     }
-    return value.strip();
+    return TextFile.strip(value);
   }
 
   private static String inFile(String file) {
     try {
-      return Files.readString(Path.of(file)).strip();
+      return TextFile.token(Path.of(file));
     } catch (IOException unreadable) {
       throw new TypeConversionException(
           "'@" + file + "' cannot be read: " + FileErrors.reason(unreadable, file));

@@ -1,9 +1,8 @@
 package io.swarm4j.server;
 
 import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
-import java.nio.charset.MalformedInputException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +30,8 @@ import picocli.CommandLine.ParameterException;
 /**
  * Adds to the options of a command those that its configuration file and the environment name. A
  * line of the file, {@code listen = 10.0.0.7:2377}, and a variable, {@code SWARM_LISTEN}, stand for
- * the option {@code --listen}. What was typed comes before a variable, and that before the file.
+ * the option {@code --listen}. In the file, a value may stand in quotes, and {@code #} after a
+ * blank starts a comment. What was typed comes before a variable, and that before the file.
  */
 final class Settings implements IParameterPreprocessor {
   static final String FILE_OPTION = "--config";
@@ -152,12 +152,9 @@ final class Settings implements IParameterPreprocessor {
       Collection<String> faults) {
     List<String> lines;
     try {
-      lines = Files.readAllLines(Path.of(file));
+      lines = TextFile.read(Path.of(file)).lines().toList();
     } catch (NoSuchFileException missing) {
       faults.add(file + ": there is no such file");
-      return;
-    } catch (MalformedInputException binary) {
-      faults.add(file + ": this is no text in UTF-8");
       return;
     } catch (IOException unreadable) {
       faults.add(file + ": cannot be read: " + FileErrors.reason(unreadable, file));
@@ -165,13 +162,13 @@ final class Settings implements IParameterPreprocessor {
     }
     Map<String, Integer> seen = new HashMap<>();
     for (int i = 0; i < lines.size(); i++) {
-      String line = lines.get(i).strip();
+      String line = TextFile.strip(lines.get(i));
       String place = file + ":" + (i + 1);
       if (line.isEmpty() || line.startsWith("#")) {
         continue;
       }
       int equals = line.indexOf('=');
-      String name = (equals < 0 ? line : line.substring(0, equals)).strip();
+      String name = TextFile.strip(equals < 0 ? line : line.substring(0, equals));
       OptionSpec option = known.get(name);
       Integer earlier = seen.putIfAbsent(name, i + 1);
       if (equals < 0) {
@@ -186,10 +183,32 @@ final class Settings implements IParameterPreprocessor {
       } else if (earlier != null) {
         faults.add(place + ": '" + name + "' stands in line " + earlier + " already");
       } else {
-        Setting setting = new Setting(option, line.substring(equals + 1).strip(), place);
-        add(setting, settings, faults);
+        String written = lines.get(i).substring(lines.get(i).indexOf('=') + 1).strip();
+        try {
+          add(new Setting(option, value(option, written, i + 1), place), settings, faults);
+        } catch (IllegalArgumentException malformed) {
+          faults.add(place + ": " + malformed.getMessage());
+        }
       }
     }
+  }
+
+  /** What stands after the equals sign, without comment and quotes. */
+  private static String value(OptionSpec option, String written, int line) {
+    if (option.arity().max() > 1) {
+      return String.join(" ", TextFile.words(written, line));
+    }
+    String value = TextFile.value(written, line);
+    if (option.type() == Path.class) {
+      String fault =
+          value.isEmpty()
+              ? "the path is missing; write one, or remove the line"
+              : PathSettings.ambiguity(written, value);
+      if (fault != null) {
+        throw new IllegalArgumentException(fault);
+      }
+    }
+    return value;
   }
 
   /** Adds a setting to those of the same source, and records what is wrong with it. */
@@ -226,7 +245,7 @@ final class Settings implements IParameterPreprocessor {
     }
     try {
       trial.parseArgs(setting.arguments().toArray(String[]::new));
-      return null;
+      return setting.name().equals("data") ? PathSettings.mistypedDirectory(setting.value()) : null;
     } catch (ParameterException wrong) {
       return wrong.getMessage();
     }

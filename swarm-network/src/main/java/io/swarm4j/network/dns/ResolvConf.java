@@ -2,14 +2,12 @@ package io.swarm4j.network.dns;
 
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
+import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** How a machine looks up names, as its {@code resolv.conf} says. */
 public final class ResolvConf {
@@ -53,9 +51,9 @@ public final class ResolvConf {
 
   /** The words of each line; none where there is no such file. */
   private static List<String[]> lines(Path file) {
-    try (Stream<String> lines = Files.lines(file)) {
-      return lines.map(line -> line.strip().split("\\s+")).toList();
-    } catch (IOException | UncheckedIOException none) {
+    try {
+      return TextFile.read(file).lines().map(line -> line.strip().split("\\s+")).toList();
+    } catch (IOException none) {
       return List.of();
     }
   }
