@@ -46,7 +46,7 @@ public sealed interface Convergence {
       } else if (mode instanceof ServiceMode.Global && tasks == 0) {
         what = "all its tasks have completed";
       }
-      return Sentences.of(service.name(), what, List.of());
+      return ProblemText.of(service.name(), what, List.of());
     }
   }
 
@@ -58,7 +58,7 @@ public sealed interface Convergence {
 
     @Override
     public String toString() {
-      return Sentences.of(service.name(), "stopped, " + why, problems);
+      return ProblemText.of(service.name(), "stopped, " + why, problems);
     }
   }
 
@@ -67,7 +67,7 @@ public sealed interface Convergence {
 
     @Override
     public String toString() {
-      return Sentences.of(service.name(), "rolled back, " + why, List.of());
+      return ProblemText.of(service.name(), "rolled back, " + why, List.of());
     }
   }
 
@@ -76,7 +76,7 @@ public sealed interface Convergence {
 
     @Override
     public String toString() {
-      return Sentences.of(
+      return ProblemText.of(
           service.name(), "run " + run.iteration() + " failed, " + run.message(), problems);
     }
   }
@@ -96,8 +96,8 @@ public sealed interface Convergence {
 
     @Override
     public String toString() {
-      return Sentences.of(
-          Sentences.serviceOf(problems),
+      return ProblemText.of(
+          ProblemText.serviceOf(problems),
           Sentences.count(running, 0, wanted) + " after " + Sentences.span(waited),
           problems);
     }
@@ -118,7 +118,7 @@ public sealed interface Convergence {
 
     @Override
     public String toString() {
-      return Sentences.of(this);
+      return ProblemText.of(this);
     }
   }
 }

@@ -40,7 +40,7 @@ public record NodeAccount(
         Sentences.tasks(running) + " running",
         doing,
         since,
-        Sentences.problems(problems));
+        ProblemText.problems(problems));
   }
 
   /** A sentence for users. */

@@ -55,7 +55,7 @@ public record ServiceAccount(
         Sentences.count(running, completed, wanted) + (isMidRollout() ? " the current spec" : ""),
         doing,
         since,
-        Sentences.problems(problems));
+        ProblemText.problems(problems));
   }
 
   /** Whether tasks of an earlier spec may be at work, which are not counted. */

@@ -1,73 +1,15 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.Convergence.Problem;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 
-/** How outcomes and accounts of services read. */
+/** Formats counts, task states and durations for messages. */
 public final class Sentences {
-  private static final int MOST_PROBLEMS = 5;
 
   private Sentences() {}
-
-  /** {@code web: what is; web.3 is waiting: why}. */
-  public static String of(String service, String what, List<Problem> problems) {
-    List<String> parts = new ArrayList<>(List.of(service.isEmpty() ? what : service + ": " + what));
-    parts.addAll(problems(problems));
-    return String.join("; ", parts);
-  }
-
-  /** {@code web.3 is waiting: why}, with tasks together that have the same problem. */
-  public static List<String> problems(List<Problem> problems) {
-    Map<List<Object>, List<Problem>> alike = new LinkedHashMap<>();
-    for (Problem problem : problems) {
-      alike
-          .computeIfAbsent(List.of(problem.state(), problem.text()), same -> new ArrayList<>())
-          .add(problem);
-    }
-    List<String> parts =
-        new ArrayList<>(
-            alike.values().stream().limit(MOST_PROBLEMS).map(Sentences::sentence).toList());
-    if (alike.size() > MOST_PROBLEMS) {
-      parts.add("and " + (alike.size() - MOST_PROBLEMS) + " more");
-    }
-    return parts;
-  }
-
-  /** {@code web.3 is waiting: why}. */
-  public static String of(Problem problem) {
-    return sentence(List.of(problem));
-  }
-
-  private static String sentence(List<Problem> alike) {
-    Problem first = alike.get(0);
-    if (first.task() == null) {
-      return first.text();
-    }
-    int others = alike.size() - 1;
-    String subject = others == 0 ? first.name() : first.name() + " and " + others + " more";
-    return subject
-        + " "
-        + verb(first.state(), others == 0)
-        + (first.text().isEmpty() ? "" : ": " + first.text());
-  }
-
-  /** The service that has the problems, as far as their names tell. */
-  public static String serviceOf(List<Problem> problems) {
-    if (problems.isEmpty()) {
-      return "";
-    }
-    String name = problems.get(0).name();
-    int dot = name.lastIndexOf('.');
-    return dot < 0 ? name : name.substring(0, dot);
-  }
 
   /** {@code 2 of 3 running}, or {@code 1 of 1 has completed}. */
   public static String count(int running, int completed, int wanted) {
