@@ -7,9 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks types and packages for users whose form is not settled yet: what they offer may be
- * deprecated in one release and go with the next. Whatever is neither this nor {@link Internal} is
- * stable.
+ * Marks types and packages for users whose form is not settled yet: a later version may deprecate
+ * them in favor of a better one. What a release has offered keeps working all the same.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

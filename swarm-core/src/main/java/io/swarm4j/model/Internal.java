@@ -8,7 +8,8 @@ import java.lang.annotation.Target;
 
 /**
  * Marks types and packages that are public only because modules of Swarm4J share them. Programs
- * should not use them: what they offer may be deprecated in one release and go with the next.
+ * should not use them: they are not documented for users, and may be deprecated. Only packages
+ * named {@code internal} may change incompatibly.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)
