@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>io.swarm4j.all</module.name>
+    <releases>${project.basedir}/src/test/resources/io/swarm4j/compatibility/released</releases>
     <surefire.forkCount>2</surefire.forkCount>
   </properties>
 
@@ -53,6 +54,11 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm4j-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm4j-spring-boot-starter</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -108,6 +114,142 @@
                   <directory>${project.build.outputDirectory}</directory>
                 </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!--
+          Programs written against a released version must compile and run with this one: see CONTRIBUTING.md. All artifacts
+          are compared at once, because a class may move from one to another.
+        -->
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <newVersions>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-core</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-raft</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-scheduler</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-network</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-embedded</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-junit</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-process</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-docker</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-node</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-engine</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-jackson</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-micrometer</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm4j-spring-boot-starter</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm4j-server</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+          </newVersions>
+          <parameter>
+            <accessModifier>protected</accessModifier>
+            <excludes>
+              <exclude>io.swarm4j.internal</exclude>
+              <exclude>io.swarm4j.*.internal</exclude>
+              <exclude>io.swarm4j.network.shaded</exclude>
+              <!-- Only records of this project implement these, with a method for each of their components. -->
+              <exclude>io.swarm4j.*Builder$With#*()</exclude>
+            </excludes>
+            <ignoreMissingClasses>true</ignoreMissingClasses>
+            <onlyModified>true</onlyModified>
+            <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+            <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            <overrideCompatibilityChangeParameters>
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>METHOD_ABSTRACT_NOW_DEFAULT</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
+            </overrideCompatibilityChangeParameters>
+            <skipHtmlReport>true</skipHtmlReport>
+            <skipXmlReport>true</skipXmlReport>
+            <skipMarkdownReport>true</skipMarkdownReport>
+          </parameter>
+        </configuration>
+        <executions>
+          <execution>
+            <id>programs-of-0.1.0</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${releases}/0.1.0/api.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>programs-of-0.2.0</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${releases}/0.2.0/api.jar</path>
+                </file>
+              </oldVersion>
             </configuration>
           </execution>
         </executions>

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Properties;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -17,6 +18,11 @@ import java.util.zip.ZipInputStream;
  * @param version also the name of the folder
  */
 record Released(String version) {
+  static final Released LATEST = new Released("0.2.0");
+
+  static List<Released> all() {
+    return List.of(new Released("0.1.0"), LATEST);
+  }
 
   InputStream open(String name) {
     InputStream file = Released.class.getResourceAsStream("released/" + version + "/" + name);

@@ -22,18 +22,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Swarms of released versions go on with all that they had. */
+/** Swarms of released versions open with all that they had. */
+@ParameterizedClass
+@MethodSource("io.swarm4j.compatibility.Released#all")
+@Tag("slow")
 class ReleasedDataTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final JvmImage IDLE = task -> task.awaitStop();
 
-  private final Released released = new Released("ec353f5");
-
+  @Parameter Released released;
   @TempDir Path directory;
 
   @ParameterizedTest

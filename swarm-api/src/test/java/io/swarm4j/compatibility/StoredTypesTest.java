@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * All that is stored or sent is written down in {@code stored-types.txt}, and every release in a
@@ -53,12 +53,11 @@ class StoredTypesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"ec353f5"})
-  void aReleaseAndThisVersionReadEachOther(String version) throws IOException {
-    Released release = new Released(version);
+  @MethodSource("io.swarm4j.compatibility.Released#all")
+  void aReleaseAndThisVersionReadEachOther(Released release) throws IOException {
     Schema before = Schema.parse(release.text("stored-types.txt"));
     assertThat(SchemaChanges.breaks(before, release.featureLevel(), code))
-        .as("what version %s and this one cannot read of each other", version)
+        .as("what version %s and this one cannot read of each other", release.version())
         .isEmpty();
   }
 
@@ -68,7 +67,7 @@ class StoredTypesTest {
     if (today.toText().equals(code.toText())) {
       return;
     }
-    assertThat(SchemaChanges.breaks(today, new Released("ec353f5").featureLevel(), code))
+    assertThat(SchemaChanges.breaks(today, Released.LATEST.featureLevel(), code))
         .as("what earlier builds and this one cannot read of each other")
         .isEmpty();
     Path derived = Path.of(System.getProperty("swarm4j.build.directory"), TODAY);

@@ -15,22 +15,23 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Nodes of version ec353f5 are replaced by those of today, one by one, while the swarm works: no
+ * Nodes of a released version are replaced by those of today, one by one, while the swarm works: no
  * confirmed write is lost, and tasks of other nodes run on. Those of the node itself end with it,
  * since they are processes.
  */
 @Timeout(600)
 class RollingUpgradeTest {
-  private static final String RELEASED = "/io/swarm4j/compatibility/released/ec353f5/program.jar";
   private static final int REPLICAS = 5;
 
-  private static final int MOST_TRIES = 5;
+  /** Under load, 0.1.0 may fail to assemble a swarm, and leave one half-made. */
+  private static final int TRIES_OF_FIRST_RELEASE = 5;
 
   /** An argument of sleep that no other test uses. */
   private final String seconds = "86" + ProcessHandle.current().pid() + ".125";
@@ -45,22 +46,22 @@ class RollingUpgradeTest {
   private String released;
   private String options;
 
-  @BeforeEach
-  void begin() throws Exception {
-    released = released();
+  private void assemble(String version) throws Exception {
+    released = released(version);
     Path silent = Files.writeString(root.resolve("logback.xml"), "<configuration/>");
     // A node that is replaced must be back before its tasks are replaced, too. Nobody reads logs.
     options = "JAVA_TOOL_OPTIONS=-Dheartbeat=10 -Dlogback.configurationFile=" + silent;
     int tries = 0;
     while (!isAssembled(root.resolve("try" + ++tries))) {
-      assertThat(tries).as("tries to assemble a swarm").isLessThan(MOST_TRIES);
+      assertThat(tries)
+          .as("tries to assemble a swarm")
+          .isLessThan(version.equals("0.1.0") ? TRIES_OF_FIRST_RELEASE : 1);
       end();
       managers.clear();
       workers.clear();
     }
   }
 
-  /** Under load the released version may fail to assemble a swarm, and leave one half-made. */
   private boolean isAssembled(Path folder) throws IOException {
     Files.createDirectory(folder);
     for (String name : List.of("m1", "m2", "m3", "w1", "w2")) {
@@ -85,9 +86,10 @@ class RollingUpgradeTest {
   }
 
   /** The released classes, with the tests' own and the libraries of today. */
-  private String released() throws Exception {
+  private String released(String version) throws Exception {
+    String resource = "/io/swarm4j/compatibility/released/" + version + "/program.jar";
     Path jar = root.resolve("program.jar");
-    try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(RELEASED)) {
+    try (InputStream in = RollingUpgradeTest.class.getResourceAsStream(resource)) {
       Files.copy(in, jar);
     }
     String tests =
@@ -152,7 +154,8 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void aNodeThatIsToJoinDrainedStaysOutWhileTheLeaderWouldGiveItTasks() {
+  void aNodeThatIsToJoinDrainedStaysOutWhileTheLeaderWouldGiveItTasks() throws Exception {
+    assemble("0.1.0");
     NodeProcess first = managers.get(0);
     String entry = first.ask("token WORKER") + " " + first.ask("address");
     try (NodeProcess late =
@@ -166,8 +169,10 @@ class RollingUpgradeTest {
     }
   }
 
-  @Test
-  void nothingIsLostOnTheWayToTodayAndBack() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"0.2.0", "0.1.0"})
+  void nothingIsLostOnTheWayToTodayAndBack(String version) throws Exception {
+    assemble(version);
     Thread writer = new Thread(this::write, "writer");
     writer.setDaemon(true);
     writer.start();
