@@ -13,12 +13,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The house rules of the design hold in all modules. */
 class ArchitectureTest {
 
-  private static final JavaClasses PRODUCTION = Modules.production();
-
   @ParameterizedTest
   @MethodSource("rules")
   void holds(ArchRule rule) {
-    rule.check(PRODUCTION);
+    rule.check(Modules.PRODUCTION);
   }
 
   static Stream<ArchRule> rules() {

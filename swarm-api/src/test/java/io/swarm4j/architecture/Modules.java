@@ -43,6 +43,9 @@ final class Modules {
                       "server")))
           .toArray(String[]::new);
 
+  /** The code that users get: all modules but the examples, without tests and test support. */
+  static final JavaClasses PRODUCTION = production();
+
   private Modules() {}
 
   /** Patterns for the named packages below {@code io.swarm4j}, each with all that is below it. */
@@ -54,8 +57,7 @@ final class Modules {
     return Stream.of(patterns).flatMap(Stream::of).toArray(String[]::new);
   }
 
-  /** The code that users get: all modules but the examples, without tests and test support. */
-  static JavaClasses production() {
+  private static JavaClasses production() {
     ImportOption own =
         location ->
             !location.contains("/test-classes/")

@@ -63,7 +63,7 @@ class RulesTest {
 
   @Test
   void productionHoldsClassesOfAllModulesButNoTests() {
-    assertThat(Modules.production().stream().map(c -> c.getPackageName()))
+    assertThat(Modules.PRODUCTION.stream().map(c -> c.getPackageName()))
         .contains("io.swarm4j", "io.swarm4j.model", "io.swarm4j.raft", "io.swarm4j.scheduler")
         .contains("io.swarm4j.network")
         .doesNotContain("io.swarm4j.architecture", "io.swarm4j.testing");
