@@ -213,6 +213,27 @@
         <artifactId>swarm-api</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-embedded</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-docker</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
 
       <!-- run time -->
       <dependency>

@@ -13,7 +13,7 @@
   <artifactId>swarm-api</artifactId>
 
   <name>Swarm4J API</name>
-  <description>All of Swarm4J in one dependency. The tests of its parts are here.</description>
+  <description>All of Swarm4J in one dependency. The tests that span several artifacts are here.</description>
 
   <properties>
     <module.name>io.swarm4j.all</module.name>
@@ -62,13 +62,20 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-core</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
-      <artifactId>swarm-core</artifactId>
+      <artifactId>swarm-docker</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
@@ -76,11 +83,6 @@
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -36,6 +36,13 @@
       <artifactId>jackson-databind</artifactId>
       <optional>true</optional>
     </dependency>
+
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -92,9 +92,8 @@ class StacksBothWaysTest {
     }
   }
 
-  private static Path directory() throws URISyntaxException {
-    URL url = Objects.requireNonNull(Stack.class.getResource("public"));
-    return Path.of(url.toURI());
+  private static Path directory() {
+    return Path.of("../embedded/src/test/resources/io/swarm4j/compose/public").toAbsolutePath().normalize();
   }
 
   @ParameterizedTest

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class ClientsTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/io/swarm4j/engine/clients");
-  private static final Path MODULES = Path.of("../examples/target/testbed/node_modules");
+  private static final Path MODULES = Path.of("../../examples/target/testbed/node_modules");
 
   private static final List<String> LIFE =
       List.of(

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The compatibility matrix in the documentation is true, row by row. */
 class CompatibilityDocTest {
-  private static final Path DOC = Path.of("..", "docs", "docker-compatibility.md");
+  private static final Path DOC = Path.of("../../docs/docker-compatibility.md");
 
   private static ApiFixture fixture;
   private static String network;

@@ -267,7 +267,7 @@ class SwarmMetricsTest {
         .hasSizeGreaterThan(20)
         .extracting(type -> "`" + type.group(1).replaceFirst("_max$", "") + "`")
         .allSatisfy(
-            name -> assertThat(Path.of("..", "docs", "metrics.md")).content().contains(name));
+            name -> assertThat(Path.of("../../docs/metrics.md")).content().contains(name));
   }
 
   @Test

@@ -68,7 +68,7 @@ class VocabularyTest {
 
   @Test
   void everyKeyIsDocumented() throws IOException {
-    String guide = Files.readString(Path.of("../docs/compose.md"));
+    String guide = Files.readString(Path.of("../../docs/compose.md"));
 
     for (Vocabulary keys : ALL) {
       assertThat(keys.known()).allSatisfy(key -> assertThat(guide).contains("`" + key + "`"));

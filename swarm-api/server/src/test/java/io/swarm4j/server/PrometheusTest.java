@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class PrometheusTest {
   private static final Path PROGRAM = Path.of("/usr/bin/prometheus");
-  private static final Path DASHBOARD = InstalledNodeTest.ARCHIVE.resolve("grafana/swarm4j.json");
+  private static final Path DASHBOARD = Path.of("src/main/archive/grafana/swarm4j.json");
 
   @TempDir Path folder;
   private final List<AutoCloseable> open = new ArrayList<>();
