@@ -124,8 +124,10 @@
     <output.directory>target</output.directory>
     <skipTests>false</skipTests>
     <surefire.argLine>-Xmx1g</surefire.argLine>
-    <!-- The JVMs that share a module's test classes: more where tests wait for real processes and engines. -->
-    <surefire.forkCount>1</surefire.forkCount>
+    <!-- The JVMs that share a module's test classes. -->
+    <surefire.forkCount>2</surefire.forkCount>
+    <!-- The tiers of tests, as expressions of JUnit tags: see CONTRIBUTING.md. -->
+    <excludedGroups>integration | flaky</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -742,12 +744,13 @@
   <profiles>
     <profile>
       <!--
-        ./mvnw -Pquick ...: no Error Prone, no format check; for fast iteration only. It has an output folder of its own,
-        lest a full build take over classes that were never checked.
+        ./mvnw -Pquick ...: no Error Prone, no format check, no slow tests. It has an output folder of its own, lest a full
+        build take over classes that were never checked.
       -->
       <id>quick</id>
       <properties>
         <output.directory>target/quick</output.directory>
+        <excludedGroups>slow | integration | flaky</excludedGroups>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
@@ -772,6 +775,23 @@
           </plugins>
         </pluginManagement>
       </build>
+    </profile>
+    <profile>
+      <!-- Only the tests that need more than a JDK: root, engines, browsers, CLIs, peers. -->
+      <id>integration</id>
+      <properties>
+        <groups>integration</groups>
+        <excludedGroups>flaky</excludedGroups>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the tests marked @Flaky: the only ones that are ever tried again. -->
+      <id>flaky</id>
+      <properties>
+        <groups>flaky</groups>
+        <excludedGroups>!flaky</excludedGroups>
+        <surefire.rerunFailingTestsCount>2</surefire.rerunFailingTestsCount>
+      </properties>
     </profile>
     <profile>
       <!--

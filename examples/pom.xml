@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>io.swarm4j.examples</module.name>
-    <surefire.forkCount>2</surefire.forkCount>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

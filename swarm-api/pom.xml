@@ -18,7 +18,6 @@
   <properties>
     <module.name>io.swarm4j.all</module.name>
     <releases>${project.basedir}/src/test/resources/io/swarm4j/compatibility/released</releases>
-    <surefire.forkCount>2</surefire.forkCount>
   </properties>
 
   <dependencies>

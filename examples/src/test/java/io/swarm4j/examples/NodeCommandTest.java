@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code examples/run node} as a service manager and an operator use it. */
 @Timeout(240)
+@Tag("slow")
 class NodeCommandTest {
   private static final int ENDED_BY_SIGTERM = 128 + 15;
 
@@ -86,6 +88,7 @@ class NodeCommandTest {
 
   @Test
   @Feature({"C02", "C05", "C09"})
+  @Tag("integration")
   void aNodeEndsCleanlyOnSigtermComesBackIsBackedUpAndRestored() throws Exception {
     DockerCli.requireInstalled();
     Path socket = folder.resolve("engine.sock");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import picocli.CommandLine;
 
 /** The check of the quickstart passes on real containers, too. */
-@Tag("docker")
+@Tag("integration")
 class QuickstartOnDockerTest {
 
   @Test

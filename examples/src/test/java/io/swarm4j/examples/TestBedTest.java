@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Machines with Docker Engines for a lab, as the script makes them for its user. */
-@Tag("docker")
+@Tag("integration")
 class TestBedTest {
 
   private static String testbed(String... words) {

@@ -266,8 +266,7 @@ class SwarmMetricsTest {
     assertThat(Pattern.compile("(?m)^# TYPE (\\w+)").matcher(prometheus.scrape()).results())
         .hasSizeGreaterThan(20)
         .extracting(type -> "`" + type.group(1).replaceFirst("_max$", "") + "`")
-        .allSatisfy(
-            name -> assertThat(Path.of("../../docs/metrics.md")).content().contains(name));
+        .allSatisfy(name -> assertThat(Path.of("../../docs/metrics.md")).content().contains(name));
   }
 
   @Test

@@ -8,9 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On a machine whose only address is 127.0.0.1, as that of every Mac. */
+@Tag("integration")
 class OneAddressTest {
 
   /** A network namespace of its own, in which the loopback device has a single address. */

@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every request to an engine goes wrong once, in every way: no step is lost, nothing is left. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(240)
 class EngineFaultsTest {
   private static final String OWNER = "faults-test";

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Images come from a registry: by tag, by digest, with a login, or not at all. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(180)
 class ImagePullTest {
   private static final int PORT = 5000;

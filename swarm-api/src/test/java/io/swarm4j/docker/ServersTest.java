@@ -35,7 +35,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are processes, each with a server's place and the kernel's data plane. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(180)
 class ServersTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with containers of a real engine: a user sees the same. What differs on purpose is listed in
  * docs/docker.md.
  */
-@Tag("docker")
+@Tag("integration")
 @Timeout(400)
 class SwarmModeDifferenceTest {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);

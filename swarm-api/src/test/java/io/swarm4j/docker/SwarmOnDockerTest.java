@@ -38,7 +38,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm whose nodes have an engine each: what befalls one engine is the swarm's to mend. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(300)
 class SwarmOnDockerTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);

@@ -14,11 +14,13 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** GraalVM's native-image learns from hints in the artifacts what is looked up at run time. */
+@Tag("slow")
 class NativeImageTest {
   private static final String HINTS = "META-INF/native-image/io.swarm4j/";
 

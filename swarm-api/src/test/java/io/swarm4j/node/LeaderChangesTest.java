@@ -21,12 +21,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What users notice of another manager that leads, and of a leader that stands still: nothing. */
 @Timeout(240)
+@Tag("slow")
 class LeaderChangesTest {
   private static final JvmImages ECHO =
       JvmImages.builder()

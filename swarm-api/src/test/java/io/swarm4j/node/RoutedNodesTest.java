@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes on machines of several networks, and of several addresses. */
 @Timeout(180)
+@Tag("integration")
 class RoutedNodesTest {
   /** A node hears of the tasks on another a moment after they run. */
   private static final int MOST_CALLS = 1000;

@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code bin/swarm4j} in the layout of the archive, with the classes of this build. */
 @Timeout(120)
+@Tag("slow")
 class InstalledNodeTest {
   private static final int ENDED_BY_SIGTERM = 128 + 15;
   static final Path ARCHIVE =

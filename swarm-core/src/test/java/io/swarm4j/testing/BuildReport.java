@@ -40,6 +40,10 @@ public final class BuildReport {
    */
   public static void main(String[] args) throws IOException {
     of(Path.of(args[0]), args[1]).print(System.out);
+    if (System.getenv("CI") == null) {
+      System.out.println(
+          "The tests that need root, Docker, a browser or other programs: ./mvnw -Pintegration verify");
+    }
   }
 
   static BuildReport of(Path root, String buildFolder) throws IOException {
@@ -107,7 +111,9 @@ public final class BuildReport {
       leftOut.forEach(
           (reason, tests) -> out.println("  " + reason + ": " + String.join(", ", tests)));
     }
-    out.println("Flakes, tests that passed only when they were tried again: " + flakes.size());
-    flakes.forEach(test -> out.println("  " + test));
+    if (!flakes.isEmpty()) {
+      out.println("Flaky tests that passed only when they were tried again: " + flakes.size());
+      flakes.forEach(test -> out.println("  " + test));
+    }
   }
 }

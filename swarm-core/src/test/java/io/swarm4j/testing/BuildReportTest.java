@@ -51,16 +51,15 @@ class BuildReportTest {
             Tests that were left out, by what this machine lacks:
               a browser: Mixed
               an engine: Engines, Mixed
-            Flakes, tests that passed only when they were tried again: 1
+            Flaky tests that passed only when they were tried again: 1
               c.D.shaky
             """);
   }
 
   @Test
-  void saysThatThereAreNoFlakes() throws IOException {
+  void isEmptyIfAllTestsRanAndPassedAtOnce() throws IOException {
     write("pom.xml", "");
 
-    assertThat(report())
-        .isEqualTo("Flakes, tests that passed only when they were tried again: 0\n");
+    assertThat(report()).isEmpty();
   }
 }

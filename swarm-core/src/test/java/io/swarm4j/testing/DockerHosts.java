@@ -18,8 +18,8 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
 
 /**
  * Docker hosts for a test class: a static field with {@code @RegisterExtension}, in a class tagged
- * {@code docker}. They know the sample images {@code swarm4j/…}, {@code swarm4j/base} among them,
- * which is a shell with its tools.
+ * {@code integration}. They know the sample images {@code swarm4j/…}, {@code swarm4j/base} among
+ * them, which is a shell with its tools.
  *
  * <p>The script {@code examples/testbed} makes them, needs root, and installs what is missing.
  * Where that cannot be, the tests are skipped; they fail where {@code CI=true}.

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Docker hosts of the tests are hosts of their own, which reach each other. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(300)
 class DockerHostsTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A machine that is busy, or a long collection of garbage, holds up a whole JVM for a while. */
 @Timeout(90)
+@Tag("slow")
 class StandstillTest {
   private static final int WRITES = 20;
 

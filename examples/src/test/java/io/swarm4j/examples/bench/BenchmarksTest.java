@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.testing.Surroundings;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ class BenchmarksTest {
   @ParameterizedTest
   @EnumSource
   @Timeout(480)
+  @Tag("integration")
   void benchmarkWorks(Benchmark benchmark) {
     List<String> missing = benchmark.missing();
     Surroundings.require(missing.isEmpty(), String.join(", ", missing));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Scenarios whose tasks are containers: one machine, with a real Docker Engine of the test bed. */
-@Tag("docker")
+@Tag("integration")
 abstract class DockerScenarioTest extends ScenarioTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 

@@ -11,12 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How machines come into a swarm and leave it: parts II and III of the scenarios. */
 @Timeout(180)
+@Tag("integration")
 class MembershipScenarioTest {
   @TempDir private Path folder;
   private Machines machines;

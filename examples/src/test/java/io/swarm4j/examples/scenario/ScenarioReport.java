@@ -128,7 +128,7 @@ public final class ScenarioReport implements TestExecutionListener {
     Map<String, String> proven = new LinkedHashMap<>();
     String below = folder.getFileName().toString().equals("quick") ? "target/quick" : "target";
     Path root = Path.of("..").toAbsolutePath().normalize();
-    try (Stream<Path> modules = Files.list(root)) {
+    try (Stream<Path> modules = Files.walk(root, 2)) {
       for (Path module : modules.sorted().toList()) {
         Path file = module.resolve(below).resolve("features.txt");
         if (Files.exists(file)) {

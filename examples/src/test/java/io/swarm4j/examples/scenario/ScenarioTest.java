@@ -6,11 +6,13 @@ import io.swarm4j.testing.DockerCli;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A lab of its own for each scenario. */
 @Timeout(180)
+@Tag("integration")
 abstract class ScenarioTest {
   @TempDir Path folder;
   Lab lab;

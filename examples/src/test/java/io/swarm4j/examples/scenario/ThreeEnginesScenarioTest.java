@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Scenarios that tell machines apart by what lies on each: one engine for each of three nodes. */
-@Tag("docker")
+@Tag("integration")
 class ThreeEnginesScenarioTest extends ScenarioTest {
   @RegisterExtension
   static final DockerHosts HOSTS = DockerHosts.own(3, "--insecure-registry", "10.0.0.0/8");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A JVM with a whole swarm is killed, and its next life knows its containers. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(240)
 class AgentDeathTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A runtime that is gone at any point of a container's life leaves neither orphan nor double. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(180)
 class DockerRecoveryTest {
   private static final String OWNER = "recovery-test";

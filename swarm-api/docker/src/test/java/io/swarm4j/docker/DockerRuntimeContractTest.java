@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The Docker runtime does on a real engine what every runtime must do. */
-@Tag("docker")
+@Tag("integration")
 class DockerRuntimeContractTest extends RuntimeContract {
   private static final AtomicInteger COUNT = new AtomicInteger();
 

@@ -61,7 +61,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What containers get of their specs, seen from inside and by the engine's own command line. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(120)
 class DockerRuntimeTest {
   private static final String BASE = "swarm4j/base";

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An engine that dies, hangs or comes back loses no task and no step. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(240)
 class EngineOutageTest {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** An engine whose disk is full says so, and works again when there is room. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(180)
 class FullDiskTest {
   @RegisterExtension

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The task that stands for a client's container waits for that one's creation, not its start. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(120)
 class GuestContainerTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);

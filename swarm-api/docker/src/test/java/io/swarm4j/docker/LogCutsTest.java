@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A log that is followed goes on as long as its task runs, wherever the engine cuts it. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(120)
 class LogCutsTest {
   private static final int CUTS = 7;

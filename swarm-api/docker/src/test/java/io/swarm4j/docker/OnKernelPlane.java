@@ -37,7 +37,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * {@code customer} and {@code balance} run on the network {@code backend}; the second has port
  * 5000.
  */
-@Tag("docker")
+@Tag("integration")
 @Timeout(300)
 abstract class OnKernelPlane {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(3);

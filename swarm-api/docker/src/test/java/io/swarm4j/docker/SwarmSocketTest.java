@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks that mount the socket of their engine. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(120)
 class SwarmSocketTest {
   private static final String INSIDE = "/var/run/docker.sock";

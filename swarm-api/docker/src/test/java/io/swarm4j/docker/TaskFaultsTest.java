@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an engine refuses is the typed reason of a task, comes again ever later, leaves nothing. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(240)
 class TaskFaultsTest {
   private static final String OWNER = "task-faults-test";

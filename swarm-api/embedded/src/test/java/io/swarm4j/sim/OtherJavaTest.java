@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The same seeds give the same traces in another process, which salts its hash tables otherwise,
  * and on every other JDK that is installed beside the one of this build.
  */
+@Tag("slow")
 class OtherJavaTest {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
   private static final int OLDEST = 17;

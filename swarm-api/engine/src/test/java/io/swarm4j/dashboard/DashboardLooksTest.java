@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whether the page can be read and used: on phones, in the dark, by keyboard, and when full. */
 @Timeout(180)
+@Tag("integration")
 class DashboardLooksTest {
   private static final String TAB = "\uE004";
   private static final String RIGHT = "\uE014";

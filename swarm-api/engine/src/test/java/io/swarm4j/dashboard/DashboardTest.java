@@ -25,12 +25,14 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page in a browser without a window. */
 @Timeout(180)
+@Tag("integration")
 class DashboardTest {
   @TempDir private Path folder;
   private Swarm swarm;

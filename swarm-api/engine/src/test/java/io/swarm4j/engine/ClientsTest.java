@@ -18,6 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Feature("R01")
 @Timeout(120)
+@Tag("integration")
 class ClientsTest {
   private static final Path SCRIPTS = Path.of("src/test/resources/io/swarm4j/engine/clients");
   private static final Path MODULES = Path.of("../../examples/target/testbed/node_modules");

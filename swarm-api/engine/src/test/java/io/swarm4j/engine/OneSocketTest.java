@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Where a node has a Docker Engine, one socket serves both: the swarm, and all that the engine
  * knows beside it. The node {@code w1} has none.
  */
-@Tag("docker")
+@Tag("integration")
 @Timeout(300)
 class OneSocketTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);

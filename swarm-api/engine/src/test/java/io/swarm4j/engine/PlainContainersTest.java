@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.testcontainers.containers.GenericContainer;
 
 /** What one engine does without any swarm works through the socket of a node as well. */
-@Tag("docker")
+@Tag("integration")
 @Timeout(180)
 class PlainContainersTest {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);

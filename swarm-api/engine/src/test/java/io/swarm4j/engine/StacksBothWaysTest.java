@@ -35,19 +35,18 @@ import io.swarm4j.store.VersionedNames;
 import io.swarm4j.testing.DockerCli;
 import java.io.IOException;
 import java.net.URISyntaxException;
-import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * same services of them as our own reader, apart from the differences that the documentation lists.
  */
 @Timeout(180)
+@Tag("integration")
 class StacksBothWaysTest {
   private static ApiFixture fixture;
 
@@ -93,7 +93,9 @@ class StacksBothWaysTest {
   }
 
   private static Path directory() {
-    return Path.of("../embedded/src/test/resources/io/swarm4j/compose/public").toAbsolutePath().normalize();
+    return Path.of("../embedded/src/test/resources/io/swarm4j/compose/public")
+        .toAbsolutePath()
+        .normalize();
   }
 
   @ParameterizedTest

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The stock docker CLI brings nodes into swarms, out of them, locks and unlocks them. */
 @Timeout(240)
+@Tag("integration")
 class SwarmCliTest {
   private static final ClusterSpec FAST =
       ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofMillis(500));

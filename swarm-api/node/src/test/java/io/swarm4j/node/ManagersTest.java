@@ -47,6 +47,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -240,6 +241,7 @@ class ManagersTest {
   }
 
   @Test
+  @Tag("integration")
   void aLeaderWhoseDiskIsFullIsReplacedAndIsBackOnceThereIsRoom() throws Exception {
     Path disk = Files.createDirectory(root.resolve("disk"));
     Mounts.make("tmpfs", disk, "size=16m");

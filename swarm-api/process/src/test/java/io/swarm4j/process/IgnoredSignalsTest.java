@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks can be ended by signals, whatever the JVM was started under. */
 @Timeout(60)
+@Tag("slow")
 class IgnoredSignalsTest {
   private static final List<String> SIGNALS = List.of("HUP", "INT", "QUIT", "TERM", "USR1");
 

@@ -18,12 +18,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a crash of the JVM leaves behind is ended by the next life of the runtime. */
 @Timeout(60)
+@Tag("slow")
 class RecoveryTest {
   private static final String TASK = "task ";
 

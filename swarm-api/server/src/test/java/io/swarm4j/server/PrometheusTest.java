@@ -30,12 +30,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The real Prometheus reads a node's metrics, and finds the tasks through the Engine API. */
 @Timeout(120)
+@Tag("integration")
 class PrometheusTest {
   private static final Path PROGRAM = Path.of("/usr/bin/prometheus");
   private static final Path DASHBOARD = Path.of("src/main/archive/grafana/swarm4j.json");

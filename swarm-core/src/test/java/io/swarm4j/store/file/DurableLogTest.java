@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +92,7 @@ class DurableLogTest {
   }
 
   @Test
+  @Tag("integration")
   void aDiskThatRunsFullStopsTheHistoryBeforeItStopsCommits() throws Exception {
     Mounts.make("tmpfs", directory, "size=256m");
     try {

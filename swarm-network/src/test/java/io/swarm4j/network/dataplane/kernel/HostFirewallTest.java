@@ -15,11 +15,13 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A host with a firewall of its own, a name server, and a task. */
 @Timeout(120)
+@Tag("integration")
 class HostFirewallTest {
   private static final Ip BRIDGE = Ip.parse("10.0.9.101");
   private static final int PATIENT = 100;

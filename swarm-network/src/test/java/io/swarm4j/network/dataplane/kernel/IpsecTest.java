@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -70,6 +71,7 @@ class IpsecTest {
   }
 
   @Test
+  @Tag("integration")
   void policiesAndMarksAreTakenByTheKernelFoundMissingAndRemoved() throws Exception {
     String obstacle = Hosts.obstacle();
     Surroundings.require(obstacle.isEmpty(), "the kernel data plane: " + obstacle);

@@ -25,11 +25,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two hosts, a task on each, one overlay; everything in namespaces of the test's own. */
 @Timeout(180)
+@Tag("integration")
 class KernelPlaneTest {
   private static final int VNI = 4097;
 

@@ -84,6 +84,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -552,6 +553,7 @@ class IntrudersTest {
 
   /** Also as root, whom rights do not stop: nobody writes into a file system that is read only. */
   @Test
+  @Tag("integration")
   void aDirectoryThatCanNotBeWrittenIsRefused() throws Exception {
     Path folder = Files.createDirectory(root.resolve("unwritable"));
     Mounts.make("tmpfs", folder, "ro,size=1m");
@@ -565,6 +567,7 @@ class IntrudersTest {
   }
 
   @Test
+  @Tag("integration")
   void aFullDiskIsReportedAndHarmsNoOtherNode() throws Exception {
     Path folder = Files.createDirectory(root.resolve("full"));
     Mounts.make("tmpfs", folder, "size=64k");
