@@ -37,4 +37,9 @@ module io.swarm4j.core {
       io.swarm4j.server;
   exports io.swarm4j.store.history to
       io.swarm4j;
+  exports io.swarm4j.time.internal to
+      io.swarm4j.docker,
+      io.swarm4j.network,
+      io.swarm4j.process,
+      io.swarm4j.server;
 }

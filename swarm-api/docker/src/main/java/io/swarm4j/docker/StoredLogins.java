@@ -6,14 +6,14 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,31 +110,19 @@ record StoredLogins(Path folder, String helpers) {
 
   /** Asks a program that keeps secrets, as {@code docker-credential-helpers} defines it. */
   private static Optional<AuthConfig> ask(String program, String registry) throws IOException {
-    Process helper =
-        new ProcessBuilder(program, "get").redirectError(ProcessBuilder.Redirect.DISCARD).start();
-    try {
-      try (OutputStream question = helper.getOutputStream()) {
-        question.write(registry.getBytes(UTF_8));
-      }
-      if (!helper.waitFor(HELPER_SECONDS, TimeUnit.SECONDS)) {
-        throw new IOException(program + " gave no answer within " + HELPER_SECONDS + " s");
-      }
-      if (helper.exitValue() != 0) {
-        return Optional.empty(); // it keeps no login for this registry
-      }
-      JsonNode answer = JSON.readTree(helper.getInputStream());
-      String user = answer.path("Username").asText();
-      String secret = answer.path("Secret").asText();
-      AuthConfig login = new AuthConfig().withRegistryAddress(registry);
-      return Optional.of(
-          user.equals(TOKEN)
-              ? login.withIdentityToken(secret)
-              : login.withUsername(user).withPassword(secret));
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } finally {
-      helper.destroyForcibly();
+    ProcessBuilder helper =
+        new ProcessBuilder(program, "get").redirectError(ProcessBuilder.Redirect.DISCARD);
+    Subprocess.Result result = Subprocess.run(helper, registry, Duration.ofSeconds(HELPER_SECONDS));
+    if (result.exitCode() != 0) {
+      return Optional.empty(); // it keeps no login for this registry
     }
+    JsonNode answer = JSON.readTree(result.output());
+    String user = answer.path("Username").asText();
+    String secret = answer.path("Secret").asText();
+    AuthConfig login = new AuthConfig().withRegistryAddress(registry);
+    return Optional.of(
+        user.equals(TOKEN)
+            ? login.withIdentityToken(secret)
+            : login.withUsername(user).withPassword(secret));
   }
 }

@@ -1,11 +1,12 @@
 package io.swarm4j.process;
 
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,20 +73,9 @@ final class FreshStart {
     List<String> words = new ArrayList<>(means);
     words.add("true");
     try {
-      Process probe =
-          new ProcessBuilder(words)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      try {
-        return probe.waitFor(PROBE_SECONDS, TimeUnit.SECONDS) && probe.exitValue() == 0;
-      } finally {
-        probe.destroyForcibly();
-      }
+      ProcessBuilder probe = new ProcessBuilder(words).redirectErrorStream(true);
+      return Subprocess.run(probe, "", Duration.ofSeconds(PROBE_SECONDS)).exitCode() == 0;
     } catch (IOException absent) {
-      return false;
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
       return false;
     }
   }

@@ -1,7 +1,9 @@
 package io.swarm4j.process;
 
 import io.swarm4j.process.ProcFs.MarkedProcess;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -38,18 +40,14 @@ final class ProcessTree {
     String pid = Long.toString(leader.pid());
     String script = "kill -s \"$1\" -- \"-$2\" 2>/dev/null || kill -s \"$1\" \"$2\"";
     try {
-      Process kill =
+      ProcessBuilder kill =
           new ProcessBuilder("sh", "-c", script, "sh", plain(signal), pid)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (!kill.waitFor(KILL_SECONDS, TimeUnit.SECONDS) || kill.exitValue() != 0) {
+              .redirectErrorStream(true);
+      if (Subprocess.run(kill, "", Duration.ofSeconds(KILL_SECONDS)).exitCode() != 0) {
         end(leader, signal);
       }
     } catch (IOException noShell) {
       end(leader, signal);
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
     }
   }
 

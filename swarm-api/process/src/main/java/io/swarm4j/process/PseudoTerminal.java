@@ -3,13 +3,14 @@ package io.swarm4j.process;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TerminalSize;
 import io.swarm4j.model.Reason;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -112,13 +113,14 @@ final class PseudoTerminal {
   }
 
   private static String output(String... command) throws IOException, InterruptedException {
-    Process tool = new ProcessBuilder(command).redirectErrorStream(true).start();
+    ProcessBuilder tool = new ProcessBuilder(command).redirectErrorStream(true);
     try {
-      tool.getOutputStream().close();
-      String text = new String(tool.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      return tool.waitFor(TOOL_SECONDS, TimeUnit.SECONDS) ? text : "";
-    } finally {
-      tool.destroyForcibly();
+      return Subprocess.run(tool, "", Duration.ofSeconds(TOOL_SECONDS)).output();
+    } catch (InterruptedIOException late) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException(late.getMessage());
+      }
+      return "";
     }
   }
 }

@@ -1,13 +1,17 @@
 package io.swarm4j.server;
 
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 
 /** What a node does differently as a service of systemd. */
 final class Systemd {
+  private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(10);
+
   private Systemd() {}
 
   /** Whether the output of this process goes to the journal, where it stays and others read it. */
@@ -26,15 +30,16 @@ final class Systemd {
   }
 
   /** Ends the start of a unit of the type {@code notify}; does nothing elsewhere. */
-  static void tellReady(PrintStream out) throws InterruptedException {
+  static void tellReady(PrintStream out) {
     if (System.getenv("NOTIFY_SOCKET") == null) {
       return;
     }
     try {
       // Java has no unix sockets for datagrams.
-      new ProcessBuilder("systemd-notify", "--ready").inheritIO().start().waitFor();
-    } catch (IOException missing) {
-      out.println("systemd does not hear that this node is ready: " + missing.getMessage());
+      ProcessBuilder notify = new ProcessBuilder("systemd-notify", "--ready").inheritIO();
+      Subprocess.run(notify, "", NOTIFY_TIMEOUT);
+    } catch (IOException failed) {
+      out.println("systemd does not hear that this node is ready: " + failed.getMessage());
     }
   }
 }
