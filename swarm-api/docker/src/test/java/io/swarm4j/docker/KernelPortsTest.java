@@ -211,7 +211,7 @@ class KernelPortsTest extends OnKernelPlane {
 
       foreign.destroy();
       foreign.waitFor();
-      host.shell(AWAIT.formatted("nft list map ip swarm4j port | grep 5005"));
+      host.shell(AWAIT.formatted("nft list map ip swarm4j published | grep 5005"));
       assertThat(get(host, 5005)).isEqualTo("contested-1");
       converged("contested");
       assertThat(swarm.services().health("contested").ports()).isEmpty();

@@ -105,13 +105,15 @@ class KernelRecoveryTest extends OnKernelPlane {
         .containsExactlyElementsOf(NAMES);
     Node node = swarm.view().node(running("balance").get(0).nodeId());
     String vxlan = "s4jx" + swarm.networks().get("backend").vni();
-    host(node).shell("nft delete element ip swarm4j port '{ 6 . 5000 }'; ip link del " + vxlan);
+    host(node)
+        .shell("nft delete element ip swarm4j published '{ 6 . 5000 }'; ip link del " + vxlan);
 
     for (Diagnosis found : swarm.doctor().repair()) {
       if (found.place().equals(node.hostname())) {
         assertThat(found.differences())
             .extracting(Difference::place)
-            .containsExactlyInAnyOrder("nftables of the host, port 6 . 5000", "device " + vxlan);
+            .containsExactlyInAnyOrder(
+                "nftables of the host, published 6 . 5000", "device " + vxlan);
       } else {
         assertThat(found.isHealthy()).as("%s", found).isTrue();
       }

@@ -170,6 +170,7 @@ final class Ipsec {
       NftListing.read(listing).values().forEach(set -> marked.addAll(set.keySet()));
       table.networks().stream()
           .filter(vni -> !marked.contains(vni))
+          .filter(vni -> !marked.contains(Long.decode(vni).toString())) // as older nft lists it
           .forEach(vni -> found.add(new Difference("IPsec mark of network " + vni, "set", "")));
     }
     return found;

@@ -320,15 +320,7 @@ public final class KernelPlane implements AutoCloseable {
    * @throws KernelException with what is missing
    */
   public static void require(NetworkNamespace host) {
-    CommandRunner commands = new ProcessCommands(PATIENCE);
-    try {
-      commands.run(host.command("ip", "-o", "link", "show", "lo"), "");
-      commands.run(host.command("nft", "list", "tables"), "");
-    } catch (KernelException unfit) {
-      throw new KernelException(
-          "the kernel's data plane needs root, iproute2 and nftables: " + unfit.getMessage(),
-          unfit);
-    }
+    HostCheck.require(new NamespaceTools(host, new ProcessCommands(PATIENCE)));
   }
 
   /** Ends the work; what is in force stays so, and traffic goes on. */

@@ -90,9 +90,7 @@ final class KernelState {
   String noIpv6() {
     try {
       host.run("sh", "-c", "cd /proc/sys/net/ipv6");
-      List<String> probe = new NatTable(Family.V6, Map.of()).create(true);
-      host.commands()
-          .run(host.namespace().command("nft", "-c", "-f", "-"), String.join("\n", probe) + "\n");
+      host.checkNft(new NatTable(Family.V6, Map.of()).create(true));
       return "";
     } catch (KernelException refused) {
       return String.valueOf(refused.getMessage()).strip();

@@ -11,6 +11,11 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     batch(changes, "nft", "-f", "-");
   }
 
+  /** Has nft and the kernel judge changes without making them. */
+  void checkNft(List<String> changes) {
+    batch(changes, "nft", "-c", "-f", "-");
+  }
+
   void ip(List<String> changes) {
     batch(changes, "ip", "-batch", "-");
   }

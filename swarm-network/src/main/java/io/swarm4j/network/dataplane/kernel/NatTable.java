@@ -24,14 +24,19 @@ import org.jspecify.annotations.Nullable;
  * entry has, and one map per number of slots that tells who has which slot:
  *
  * <pre>
- * kind   entry                              slots
- * vip    address                            address . slot                   : endpoint
- * port   protocol . port                    protocol . port . slot           : endpoint . port
- * bound  address . protocol . port          address . protocol . port . slot : endpoint . port
+ * kind       entry                      slots
+ * vip        address                    address . slot                   : endpoint
+ * published  protocol . port            protocol . port . slot           : endpoint . port
+ * bound      address . protocol . port  address . protocol . port . slot : endpoint . port
  * </pre>
  *
- * <p>Ports have such maps for each protocol, too, as in {@code port2_udp}: nft ties the rule that
- * uses a map to the protocol of the ports in it.
+ * <p>Ports have such maps for each protocol, too, as in {@code published2_udp}: nft ties the rule
+ * that uses a map to the protocol of the ports in it.
+ *
+ * <p>The table keeps to what nftables 1.0.2 takes. That has {@code port} as a keyword, and no
+ * {@code numgen} in a concatenation. So the slot is put into the priority of a connection's first
+ * packet, where it is harmless. In the mark, it would match other programs' rules for policy
+ * routing.
  *
  * <p>Which slot a new connection gets is a matter of turns; those that exist are known to
  * connection tracking and stay where they are, but see {@link StaleFlows}. Published ports are of
@@ -155,29 +160,41 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** Virtual addresses that nobody serves. */
   private static final String UNSERVED = "unserved";
 
-  /**
-   * How a kind of entry is keyed, and where it is looked up; %s is the word of the family, and in
-   * values then that of the protocol.
-   */
+  /** A kind of entries: how it is keyed, and how a packet is translated by it. */
   enum Kind {
-    VIP("vip", "%s daddr", "%s daddr", "dnat to"),
-    PORT("port", "meta l4proto . th dport", "%s daddr . %s dport", "dnat %s addr . port to"),
-    BOUND(
-        "bound",
-        "%s daddr . meta l4proto . th dport",
-        "%s daddr . %s dport",
-        "dnat %s addr . port to");
+    VIP("vip"),
+    PORT("published"),
+    BOUND("bound");
 
     final String map;
-    final String key;
-    final String value;
-    final String verdict;
 
-    Kind(String map, String key, String value, String verdict) {
+    Kind(String map) {
       this.map = map;
-      this.key = key;
-      this.value = value;
-      this.verdict = verdict;
+    }
+
+    /** What a packet is looked up by. */
+    String key(Family family) {
+      return switch (this) {
+        case VIP -> family.word + " daddr";
+        case PORT -> "meta l4proto . th dport";
+        case BOUND -> family.word + " daddr . meta l4proto . th dport";
+      };
+    }
+
+    String keyType(Family family) {
+      return switch (this) {
+        case VIP -> family.type;
+        case PORT -> "inet_proto . inet_service";
+        case BOUND -> family.type + " . inet_proto . inet_service";
+      };
+    }
+
+    String endpointType(Family family) {
+      return this == VIP ? family.type : family.type + " . inet_service";
+    }
+
+    String translation(Family family) {
+      return this == VIP ? "dnat to" : "dnat " + family.word + " addr . port to";
     }
 
     boolean hasSlotsIn(String name) {
@@ -254,6 +271,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
         });
   }
 
+  /** A slot as nft lists a priority; from 1, because it lists 0 as {@code none}. */
+  private static String priority(int slot) {
+    return "0:" + Integer.toHexString(slot + 1);
+  }
+
   /** By number, as nft lists it. */
   private static String protocol(Protocol protocol) {
     return switch (protocol) {
@@ -296,7 +318,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
               + (protocol == null ? "" : "_" + protocol.name().toLowerCase(Locale.ROOT));
       put(kind.map, key, "goto " + map);
       for (int slot = 0; slot < slots; slot++) {
-        put(map, key + " . " + slot, endpoints.get(slot % endpoints.size()));
+        put(map, key + " . " + priority(slot), endpoints.get(slot % endpoints.size()));
       }
     }
   }
@@ -338,8 +360,8 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     createKind(Kind.PORT, commands);
     createKind(Kind.BOUND, commands);
     add("set", HERE, " { type ipv4_addr; }", commands);
-    String bound = "ip daddr . meta l4proto . th dport vmap @bound";
-    String port = "meta l4proto . th dport vmap @port";
+    String bound = Kind.BOUND.key(family) + " vmap @" + Kind.BOUND.map;
+    String port = Kind.PORT.key(family) + " vmap @" + Kind.PORT.map;
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
     createHook(
         "prerouting",
@@ -362,7 +384,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   }
 
   private void createKind(Kind kind, List<String> commands) {
-    add("map", kind.map, " { typeof " + inFamily(kind.key) + " : verdict; }", commands);
+    add("map", kind.map, " { type " + kind.keyType(family) + " : verdict; }", commands);
   }
 
   /** The map and the chain for one number of slots, if {@code map} is the name of such a one. */
@@ -370,19 +392,16 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     for (Kind kind : Kind.values()) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
-        String slot = "numgen inc mod " + rest[0];
-        String value = kind.value.formatted(family.word, rest[rest.length - 1]);
-        String key = inFamily(kind.key) + " . " + slot;
-        add("map", map, " { typeof " + key + " : " + value + "; }", commands);
+        String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
+        String nextSlot = "meta priority set numgen inc mod " + rest[0] + " offset 1 ";
+        String lookup = " " + kind.key(family) + " . meta priority map @" + map;
+        String type = kind.keyType(family) + " . classid : " + kind.endpointType(family);
+        add("map", map, " { type " + type + "; }", commands);
         add("chain", map, "", commands);
         commands.add("flush chain " + family.table() + " " + map);
-        add("rule", map, " " + inFamily(kind.verdict) + " " + key + " map @" + map, commands);
+        add("rule", map, protocol + nextSlot + kind.translation(family) + lookup, commands);
       }
     }
-  }
-
-  private String inFamily(String words) {
-    return words.formatted(family.word);
   }
 
   private void add(String what, String name, String content, List<String> commands) {

@@ -1,80 +1,93 @@
 package io.swarm4j.network.dataplane.kernel;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.io.BufferedReader;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.Writer;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * A long-lived nft process in one namespace, which spares each change the start of a process.
+ * A long-lived nft process in one namespace, which spares each small change the start of a process.
  * Blocks; not thread-safe.
  */
 final class NftSession implements NftChanges {
+  private static final Logger log = LoggerFactory.getLogger(NftSession.class);
+
   /** Asks for something known, whose answer marks the end of what was said before. */
   private static final String MARK = "describe tcp dport\n";
 
   private static final String MARKED = "payload expression";
 
-  private final NetworkNamespace namespace;
-  private @Nullable Process process;
-  private @Nullable Writer in;
-  private @Nullable BufferedReader out;
+  /** Begins each error. All else is no error: GNU readline prints prompts and echoes the input. */
+  private static final String ERROR = "Error:";
 
-  NftSession(NetworkNamespace namespace) {
-    this.namespace = namespace;
+  /** GNU readline redraws the line for each character, in quadratic time. */
+  private static final int LONGEST_LINE = 4000;
+
+  private final List<String> command;
+  private final Duration patience;
+  private final NftChanges batch;
+  private boolean interactive = true;
+  private @Nullable Subprocess process;
+
+  /**
+   * Starts nothing yet.
+   *
+   * @param command starts nft in its interactive mode
+   * @param batch for large changes, and for an nft that is built without that mode
+   */
+  NftSession(List<String> command, Duration patience, NftChanges batch) {
+    this.command = command;
+    this.patience = patience;
+    this.batch = batch;
   }
 
   @Override
   public void apply(List<String> commands) {
-    String complaint;
+    String line = String.join("; ", commands);
+    Subprocess nft = line.length() <= LONGEST_LINE ? open() : null;
+    if (nft == null) {
+      batch.apply(commands);
+      return;
+    }
+    String answer;
     try {
-      complaint = say(String.join("; ", commands));
+      answer = nft.ask(line + "\n" + MARK, MARKED, patience);
     } catch (IOException e) {
       close();
-      throw new KernelException("nft ended in the middle of a change", e);
+      throw new KernelException(
+          "nft did not finish a change: " + ProcessCommands.shorten("" + e.getMessage()), e);
     }
-    if (!complaint.isEmpty()) {
-      throw new KernelException("nft refused a change: " + complaint);
+    List<String> errors = answer.lines().filter(said -> said.contains(ERROR)).toList();
+    if (!errors.isEmpty()) {
+      String complaint = String.join("; ", errors) + " in: " + line;
+      throw new KernelException("nft refused a change: " + ProcessCommands.shorten(complaint));
     }
   }
 
-  private String say(String line) throws IOException {
-    if (process == null || !process.isAlive()) {
-      process = ProcessCommands.start(namespace.command("nft", "-i"));
-      in = process.outputWriter(UTF_8);
-      out = new BufferedReader(new InputStreamReader(process.getInputStream(), UTF_8));
-    }
-    if (in == null || out == null) {
-      throw new IOException("nft does not run");
-    }
-    in.write(line);
-    in.write('\n');
-    in.write(MARK);
-    in.flush();
-    StringBuilder said = new StringBuilder();
-    while (true) {
-      String answer = out.readLine();
-      if (answer == null) {
-        throw new IOException("nft ended" + (said.isEmpty() ? "" : ": " + said));
-      }
-      if (answer.contains(MARKED)) {
-        return said.toString().strip();
-      }
-      if (said.length() < 500) {
-        said.append(answer).append(' ');
+  /** The running process; null if nft has no interactive mode. */
+  private @Nullable Subprocess open() {
+    if (interactive && (process == null || !process.isAlive())) {
+      process = ProcessCommands.start(command);
+      try {
+        process.ask(MARK, MARKED, patience);
+      } catch (IOException e) {
+        log.debug("each change starts an nft of its own: {}", e.getMessage());
+        interactive = false;
+        close();
       }
     }
+    return process;
   }
 
   @Override
   public void close() {
-    if (process != null) {
-      process.destroyForcibly();
-      process = null;
+    Subprocess open = process;
+    process = null;
+    if (open != null) {
+      open.close();
     }
   }
 }

@@ -1,12 +1,9 @@
 package io.swarm4j.network.dataplane.kernel;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Commands as processes of this machine. */
 final class ProcessCommands implements CommandRunner {
@@ -20,40 +17,28 @@ final class ProcessCommands implements CommandRunner {
 
   @Override
   public String run(List<String> command, String input) {
-    Process process = start(command);
-    try {
-      try (OutputStream in = process.getOutputStream()) {
-        in.write(input.getBytes(UTF_8));
-      } catch (IOException endedEarly) {
-        // its exit code tells more
-      }
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw new KernelException(text(command) + " did not end within " + patience);
-      }
-      if (process.exitValue() != 0) {
+    try (Subprocess process = start(command)) {
+      Subprocess.Result result = process.finish(input, patience);
+      if (result.exitCode() != 0) {
         throw new KernelException(
-            text(command) + " failed with " + process.exitValue() + ": " + shorten(output));
+            text(command) + " failed with " + result.exitCode() + ": " + shorten(result.output()));
       }
-      return output;
+      return result.output();
     } catch (IOException e) {
-      throw new KernelException("cannot read what " + text(command) + " says", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new KernelException(text(command) + " was interrupted", e);
-    } finally {
-      process.destroyForcibly();
+      throw new KernelException(String.valueOf(e.getMessage()), e);
     }
   }
 
   @Override
   public NftChanges nft(NetworkNamespace where) {
-    return new NftSession(where);
+    return new NftSession(where.command("nft", "-i"), patience, CommandRunner.super.nft(where));
   }
 
-  static Process start(List<String> command) {
+  static Subprocess start(List<String> command) {
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("LC_ALL", "C"); // the output is parsed
     try {
-      return new ProcessBuilder(command).redirectErrorStream(true).start();
+      return Subprocess.start(builder);
     } catch (IOException e) {
       throw new KernelException("cannot run " + text(command) + ": install it, and run as root", e);
     }
@@ -63,7 +48,7 @@ final class ProcessCommands implements CommandRunner {
     return "'" + String.join(" ", command) + "'";
   }
 
-  private static String shorten(String output) {
+  static String shorten(String output) {
     String text = output.strip();
     return text.length() <= LONGEST_COMPLAINT ? text : text.substring(0, LONGEST_COMPLAINT) + " …";
   }

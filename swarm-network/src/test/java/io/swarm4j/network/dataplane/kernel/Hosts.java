@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Ip;
+import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class Hosts implements AutoCloseable {
   private final String prefix = "s4jt" + ProcessHandle.current().pid() + "-";
   private final ProcessCommands commands = new ProcessCommands(Duration.ofSeconds(30));
   private final List<String> namespaces = new ArrayList<>();
-  private final List<Process> servers = new ArrayList<>();
+  private final List<Subprocess> servers = new ArrayList<>();
   private final Path pages;
 
   Hosts(int hosts) throws IOException {
@@ -224,7 +225,7 @@ final class Hosts implements AutoCloseable {
 
   @Override
   public void close() {
-    servers.forEach(Process::destroyForcibly);
+    servers.forEach(Subprocess::close);
     for (String namespace : namespaces) {
       commands.run(List.of("ip", "netns", "del", namespace), "");
     }

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -439,14 +440,46 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aTableWithTheMapsOfVersion020IsReplaced() throws Exception {
+    serve(2, A, B);
+    String table =
+        """
+        delete table ip swarm4j; add table ip swarm4j
+        add map ip swarm4j vip1 { type ipv4_addr . mark : ipv4_addr; }
+        add element ip swarm4j vip1 { 10.0.9.2 . 0 : 10.0.9.3 }
+        """;
+    hosts.run("h1", "nft", table);
+    hosts.run("a", "nft", table);
+
+    planes.set(0, plane(1));
+    apply(0, config(3, 0, List.of(B)));
+
+    assertThat(hosts.answers("ext", "10.77.0.1", 8080, 3)).containsExactly("b");
+    assertThat(hosts.answers("a", VIP.toString(), 80, 3)).containsExactly("b");
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
+  void theCheckAtTheStartChangesNothingAndTheMostSlotsAreReadBack() throws Exception {
+    serve(2, A);
+    apply(0, config(3, 0, IntStream.range(0, 200).mapToObj(Ip.parse("10.0.9.20")::plus).toList()));
+
+    KernelPlane.require(hosts.namespace("h1"));
+    KernelPlane.require(hosts.namespace("ext"));
+
+    assertThat(diagnose(0, false)).isEmpty();
+    assertThat(hosts.run("ext", "nft", "list", "ruleset")).isBlank();
+  }
+
+  @Test
   void whatOthersHaveChangedIsFoundAndRepaired() throws Exception {
     serve(2, A, B);
-    hosts.run("h1", "nft", "delete", "element", "ip", "swarm4j", "port", "{ 6 . 8080 }");
+    hosts.run("h1", "nft", "delete", "element", "ip", "swarm4j", "published", "{ 6 . 8080 }");
     hosts.run("h1", "ip", "neigh", "del", B.toString(), "dev", "s4jx4097");
     hosts.run("a", "nft", "delete", "table", "ip", "swarm4j");
     assertThat(diagnose(0, true))
         .extracting(Difference::place)
-        .anyMatch(place -> place.contains("port 6 . 8080"))
+        .anyMatch(place -> place.contains("published 6 . 8080"))
         .anyMatch(place -> place.contains("s4jx4097 for 10.0.9.4"))
         .anyMatch(place -> place.contains("task 10.0.9.3"));
     assertThat(diagnose(0, false)).isEmpty();

@@ -60,14 +60,15 @@ class NatTableTest {
                 "vip",
                 Map.of("10.0.9.2", "goto vip1"),
                 "vip1",
-                Map.of("10.0.9.2 . 0", "10.0.9.3")));
+                Map.of("10.0.9.2 . 0:1", "10.0.9.3")));
     assertThat(NatTable.ofTask(Family.V6, both).create(false))
         .allMatch(command -> command.contains("table ip6 ") || command.contains(" ip6 swarm4j "))
         .contains(
-            "add map ip6 swarm4j vip2 { typeof ip6 daddr . numgen inc mod 2 : ip6 daddr; }",
-            "add rule ip6 swarm4j vip2 dnat to ip6 daddr . numgen inc mod 2 map @vip2",
+            "add map ip6 swarm4j vip2 { type ipv6_addr . classid : ipv6_addr; }",
+            "add rule ip6 swarm4j vip2 meta priority set numgen inc mod 2 offset 1"
+                + " dnat to ip6 daddr . meta priority map @vip2",
             "add element ip6 swarm4j vip { fd00::2 : goto vip2 }",
-            "add element ip6 swarm4j vip2 { fd00::2 . 0 : fd00::3, fd00::2 . 1 : fd00::4 }");
+            "add element ip6 swarm4j vip2 { fd00::2 . 0:1 : fd00::3, fd00::2 . 0:2 : fd00::4 }");
     assertThat(NatTable.ofTask(Family.V6, List.of()).isEmpty()).isTrue();
   }
 
@@ -99,9 +100,12 @@ class NatTableTest {
         NatTable.ofHost(before.without(after)).changesTo(NatTable.ofHost(after.without(before)));
     assertThat(changes)
         .anyMatch(
-            change -> change.startsWith("delete element ip swarm4j port2_tcp { 6 . 1007 . 0 }"))
+            change ->
+                change.startsWith("delete element ip swarm4j published2_tcp { 6 . 1007 . 0:1 }"))
         .anyMatch(
-            change -> change.contains("add element ip swarm4j port2_tcp { 6 . 1007 . 0 : 10.3.0.1"))
+            change ->
+                change.contains(
+                    "add element ip swarm4j published2_tcp { 6 . 1007 . 0:1 : 10.3.0.1"))
         .noneMatch(change -> change.contains("6 . 1008"));
     assertThat(NatTable.ofHost(after).changesTo(NatTable.ofHost(after))).isEmpty();
   }

@@ -1,0 +1,77 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.PortSpec.Protocol;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
+import io.swarm4j.network.dataplane.kernel.NatTable.Family;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Checks, without changing anything, that a host has what the kernel's data plane needs. */
+final class HostCheck {
+  private static final String OLDEST_NFTABLES = "1.0.2";
+
+  // The addresses are reserved for documentation, and never put in force.
+  private static final Subnet SUBNET = Subnet.parse("192.0.2.0/24");
+  private static final Ip ADDRESS = Ip.parse("192.0.2.1");
+  private static final List<Ip> TASKS = List.of(Ip.parse("192.0.2.2"), Ip.parse("192.0.2.3"));
+
+  private HostCheck() {}
+
+  /**
+   * Blocks.
+   *
+   * @throws KernelException with what is missing, and the remedy
+   */
+  static void require(NamespaceTools host) {
+    String version;
+    try {
+      host.run("ip", "-o", "link", "show", "lo");
+      version = host.run("nft", "--version").strip();
+      host.run("nft", "list", "tables");
+    } catch (KernelException unfit) {
+      throw new KernelException(
+          "the kernel's data plane needs root, iproute2 and nftables "
+              + OLDEST_NFTABLES
+              + " or later: "
+              + unfit.getMessage(),
+          unfit);
+    }
+    try {
+      host.checkNft(hostTable().create(true));
+      host.checkNft(taskTable().create(false));
+    } catch (KernelException refused) {
+      throw new KernelException(
+          "the kernel's data plane needs nftables "
+              + OLDEST_NFTABLES
+              + " or later, and a kernel with NAT for it. This host has "
+              + version
+              + ", and refuses the table; upgrade the package nftables or the kernel, or use the"
+              + " user-space data plane: "
+              + refused.getMessage(),
+          refused);
+    }
+  }
+
+  /** A host's table with an entry of each kind. */
+  private static NatTable hostTable() {
+    List<Target> targets = TASKS.stream().map(task -> new Target(task, 80)).toList();
+    List<PublishedPort> ports = new ArrayList<>();
+    for (Protocol protocol : List.of(Protocol.TCP, Protocol.UDP)) {
+      ports.add(new PublishedPort(null, protocol, 80, targets));
+      ports.add(new PublishedPort(ADDRESS, protocol, 81, targets));
+    }
+    Overlay overlay = new Overlay(4097, SUBNET, ADDRESS, null, List.of(), false);
+    return NatTable.ofHost(
+        new KernelConfig(1, List.of(overlay), ports, Set.copyOf(TASKS), List.of()));
+  }
+
+  private static NatTable taskTable() {
+    return NatTable.ofTask(Family.V4, List.of(new VirtualService(ADDRESS, TASKS)));
+  }
+}
