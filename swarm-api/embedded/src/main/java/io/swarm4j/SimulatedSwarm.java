@@ -1,7 +1,7 @@
 package io.swarm4j;
 
 import io.swarm4j.internal.SimulatedEngine;
-import io.swarm4j.internal.assembly.SimulatedHost;
+import io.swarm4j.internal.assembly.SimulatedBackend;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
@@ -41,7 +41,7 @@ public final class SimulatedSwarm implements AutoCloseable {
 
   private SimulatedSwarm(SimulatedCluster cluster) {
     this.cluster = cluster;
-    this.swarm = new Swarm(new SimulatedHost(cluster));
+    this.swarm = new Swarm(SimulatedBackend.host(cluster));
   }
 
   /** Returns a builder for a swarm; by default with one manager and no workers. */

@@ -2,17 +2,32 @@ package io.swarm4j;
 
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.EngineOptionsBuilder;
+import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ClusterApi;
+import io.swarm4j.internal.api.ConfigsApi;
+import io.swarm4j.internal.api.DoctorApi;
+import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.api.NetworksApi;
+import io.swarm4j.internal.api.NodesApi;
+import io.swarm4j.internal.api.RebalanceApi;
+import io.swarm4j.internal.api.SecretsApi;
+import io.swarm4j.internal.api.ServicesApi;
+import io.swarm4j.internal.api.StacksApi;
+import io.swarm4j.internal.api.TasksApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
+import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.scheduler.PlacementOptions;
@@ -31,6 +46,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -53,6 +70,9 @@ import org.jspecify.annotations.Nullable;
  * are daemons with its name, and {@link #close()} leaves nothing behind.
  */
 public final class Swarm implements AutoCloseable {
+  /** What a data directory holds beside the state. */
+  private static final String TASK_FILES = "runtime";
+
   private final Host engine;
 
   Swarm(Host engine) {
@@ -80,16 +100,16 @@ public final class Swarm implements AutoCloseable {
   }
 
   public Services services() {
-    return engine.services();
+    return new ServicesApi(engine, engine.options().registry(), false);
   }
 
   public Nodes nodes() {
-    return engine.nodes();
+    return new NodesApi(engine);
   }
 
   /** What has happened to services, tasks and nodes, and why. */
   public History history() {
-    return engine.history();
+    return new HistoryApi(engine::view);
   }
 
   /**
@@ -105,31 +125,31 @@ public final class Swarm implements AutoCloseable {
 
   /** Spreads running tasks evenly again. */
   public Rebalance rebalance() {
-    return engine.rebalance();
+    return new RebalanceApi(engine);
   }
 
   public Tasks tasks() {
-    return engine.tasks();
+    return new TasksApi(engine);
   }
 
   public Jobs jobs() {
-    return engine.jobs();
+    return new JobsApi(engine);
   }
 
   public Networks networks() {
-    return engine.networks();
+    return new NetworksApi(engine);
   }
 
   public Secrets secrets() {
-    return engine.secrets();
+    return new SecretsApi(engine);
   }
 
   public Configs configs() {
-    return engine.configs();
+    return new ConfigsApi(engine);
   }
 
   public Stacks stacks() {
-    return engine.stacks();
+    return new StacksApi(engine);
   }
 
   /**
@@ -137,7 +157,7 @@ public final class Swarm implements AutoCloseable {
    * object.
    */
   public AuditTrail audit() {
-    return engine.audit();
+    return engine.options().audit();
   }
 
   /**
@@ -147,12 +167,18 @@ public final class Swarm implements AutoCloseable {
    * @param limit how long to wait for their answers
    */
   public AuditReport auditReport(Duration limit) {
-    return engine.auditReport(limit);
+    return engine.waiting().join(auditReportAsync(limit), limit.plusSeconds(5));
   }
 
   /** Asynchronous version of {@link #auditReport}. */
   public CompletionStage<AuditReport> auditReportAsync(Duration limit) {
-    return engine.auditReportAsync(limit);
+    return engine
+        .nodes()
+        .auditReport(limit)
+        .orElseGet(
+            () ->
+                CompletableFuture.completedFuture(
+                    new AuditReport(List.of(audit().part(name())), List.of())));
   }
 
   /** Resolves image tags to digests. */
@@ -162,12 +188,18 @@ public final class Swarm implements AutoCloseable {
 
   /** What this process has done for the swarm; cheap enough to be read every few seconds. */
   public Counts counts() {
-    return engine.counts();
+    Manager manager = engine.state().manager();
+    Path directory = engine.options().dataDirectory();
+    return new Counts(
+        manager.isLeading(),
+        manager.store().counts(),
+        engine.network().traffic(),
+        directory == null ? 0 : Folders.size(directory, TASK_FILES));
   }
 
   /** Finds and repairs differences between the intended and the actual network configuration. */
   public Doctor doctor() {
-    return engine.doctor();
+    return new DoctorApi(engine);
   }
 
   /** The swarm's source of time, threads and randomness. */
@@ -181,7 +213,7 @@ public final class Swarm implements AutoCloseable {
    * @param version {@code view().cluster().meta().version()} of what was read
    */
   public CompletionStage<Cluster> updateAsync(long version, ClusterSpec spec) {
-    return engine.updateCluster(version, spec);
+    return new ClusterApi(engine).update(version, spec);
   }
 
   /**
@@ -207,7 +239,7 @@ public final class Swarm implements AutoCloseable {
 
   /** Asynchronous version of {@link #finishUpgrade}. */
   public CompletionStage<Cluster> finishUpgradeAsync() {
-    return engine.finishUpgrade();
+    return new ClusterApi(engine).finishUpgrade();
   }
 
   /** The newest committed state, as an immutable snapshot. Getting it is cheap. */
@@ -222,7 +254,7 @@ public final class Swarm implements AutoCloseable {
 
   /** The history of {@link #knownView()}: never waits, also while no manager leads. */
   public History knownHistory() {
-    return engine.knownHistory();
+    return new HistoryApi(engine::known);
   }
 
   /**
@@ -234,7 +266,7 @@ public final class Swarm implements AutoCloseable {
    * @return ends the watch
    */
   public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    return engine.watch(after, filter, listener);
+    return engine.watches().watch(after, filter, listener);
   }
 
   /**
@@ -245,7 +277,7 @@ public final class Swarm implements AutoCloseable {
    * @see #watch(long, Predicate, ChangeFeed.Listener)
    */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
-    return engine.watchInBatches(after, delay, listener);
+    return engine.watches().watchInBatches(after, delay, listener);
   }
 
   /**
@@ -266,7 +298,7 @@ public final class Swarm implements AutoCloseable {
    * @return ends the watch
    */
   public AutoCloseable watchEvents(BiConsumer<SwarmEvent, View> listener) {
-    return engine.watch(listener);
+    return engine.watches().watch(listener);
   }
 
   /**
@@ -275,17 +307,17 @@ public final class Swarm implements AutoCloseable {
    * @return whether it did in time
    */
   public boolean await(Predicate<View> condition, Duration timeout) {
-    return engine.await(condition, timeout);
+    return engine.watches().await(condition, timeout);
   }
 
   /** Asynchronous version of {@link #await}. */
   public CompletionStage<Boolean> awaitAsync(Predicate<View> condition, Duration timeout) {
-    return engine.awaitAsync(condition, timeout);
+    return engine.watches().awaitAsync(condition, timeout);
   }
 
   /** Addresses at which a node's published ports answer, by host name of the node. */
   public Map<String, String> nodeAddresses() {
-    return engine.nodeAddresses();
+    return engine.nodes().nodeAddresses();
   }
 
   /**
@@ -294,7 +326,19 @@ public final class Swarm implements AutoCloseable {
    * the address of a task sees the names on all networks of that task.
    */
   public Map<String, InetSocketAddress> nameServers() {
-    return engine.nameServers();
+    Map<String, InetSocketAddress> byName = new TreeMap<>();
+    View view = engine.known();
+    engine
+        .network()
+        .nameServers()
+        .forEach(
+            (id, address) -> {
+              Network network = view.network(id);
+              if (network != null) {
+                byName.put(network.name(), address);
+              }
+            });
+    return byName;
   }
 
   /**
@@ -302,7 +346,7 @@ public final class Swarm implements AutoCloseable {
    * {@link Services#health} returns those of one service.
    */
   public List<PortProblem> portProblems() {
-    return engine.portProblems();
+    return engine.network().portProblems();
   }
 
   /**
@@ -543,7 +587,7 @@ public final class Swarm implements AutoCloseable {
       if (block != null) {
         options.block(block);
       }
-      return new Swarm(EmbeddedCluster.start(options.build()));
+      return new Swarm(EmbeddedCluster.start(options.build()).host());
     }
   }
 }

@@ -41,7 +41,7 @@ public final class CallbackExecutor implements AutoCloseable {
   }
 
   /** The same result for users. */
-  <T> CompletionStage<T> of(CompletionStage<T> origin) {
+  public <T> CompletionStage<T> of(CompletionStage<T> origin) {
     if (threads == null || origin.toCompletableFuture().isDone()) {
       return origin;
     }

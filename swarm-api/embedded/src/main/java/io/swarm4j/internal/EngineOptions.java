@@ -57,4 +57,9 @@ public record EngineOptions(
         .audit(new AuditTrail(time.now()))
         .registry(ImageResolver.NONE);
   }
+
+  /** What makes the runtime of a node; null for tasks in this JVM. */
+  public @Nullable RuntimeFactory runtimeFor(NodeOptions node) {
+    return runtimeOf.getOrDefault(node.name(), runtime);
+  }
 }

@@ -118,7 +118,7 @@ public final class Folders {
   }
 
   /** Bytes of all files in a folder but those in one of its own folders. */
-  static long size(Path folder, String except) {
+  public static long size(Path folder, String except) {
     AtomicLong bytes = new AtomicLong();
     FileVisitor<Path> visitor =
         new SimpleFileVisitor<>() {

@@ -2,9 +2,9 @@ package io.swarm4j.node;
 
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Payload;
-import io.swarm4j.node.internal.Closeables;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;

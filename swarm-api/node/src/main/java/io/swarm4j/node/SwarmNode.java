@@ -1,10 +1,10 @@
 package io.swarm4j.node;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Uninterruptibly;
-import io.swarm4j.internal.assembly.ProcessHost;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
@@ -13,7 +13,6 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.Closeables;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeDirectory;
@@ -183,8 +182,7 @@ public final class SwarmNode implements AutoCloseable {
         () -> new MemberNode(chosen, directory, own, nobody),
         fresh -> {
           ManagerPart part = fresh.manage(ManagerGroup.found(chosen, own, directory));
-          directory.save(
-              bootstrap.writeFirstState(part, (ProcessHost) fresh.host(), options.availability()));
+          directory.save(bootstrap.writeFirstState(part, fresh.host(), options.availability()));
         });
   }
 
@@ -376,7 +374,7 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Lets this manager, which was started as the only one of its swarm, give up the others. */
   void takeOver() {
-    Recovery.takeOver(Objects.requireNonNull(require().manager()), (ProcessHost) host(), settings);
+    Recovery.takeOver(Objects.requireNonNull(require().manager()), host(), settings);
   }
 
   private Host host() {
@@ -509,7 +507,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private SwarmSecurity security() {
-    return new SwarmSecurity((ProcessHost) host(), settings.time());
+    return new SwarmSecurity(host(), settings.time());
   }
 
   /**

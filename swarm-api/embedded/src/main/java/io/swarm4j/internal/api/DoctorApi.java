@@ -16,7 +16,7 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> checkAsync() {
-    return host.diagnose(false);
+    return host.network().diagnose(false);
   }
 
   @Override
@@ -26,6 +26,6 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> repairAsync() {
-    return host.diagnose(true);
+    return host.network().diagnose(true);
   }
 }

@@ -1,9 +1,10 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
+import io.swarm4j.time.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -13,14 +14,17 @@ import java.util.function.LongConsumer;
  * too slow, or because its manager has caught up from a snapshot. Thread-safe.
  */
 public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
-  private final Host host;
+  private final StateAccess state;
+  private final Loop loop;
   private final Consumer<Commit> onCommit;
   private final LongConsumer onGap;
   private AutoCloseable present = () -> {};
   private boolean closed;
 
-  private EndlessWatch(Host host, Consumer<Commit> onCommit, LongConsumer onGap) {
-    this.host = host;
+  private EndlessWatch(
+      StateAccess state, Loop loop, Consumer<Commit> onCommit, LongConsumer onGap) {
+    this.state = state;
+    this.loop = loop;
     this.onCommit = onCommit;
     this.onGap = onGap;
   }
@@ -31,15 +35,15 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
    * @param onGap told the last revision before a gap, once what follows the gap is watched
    */
   public static AutoCloseable begin(
-      Host host, long after, Consumer<Commit> onCommit, LongConsumer onGap) {
-    EndlessWatch watch = new EndlessWatch(host, onCommit, onGap);
+      StateAccess state, Loop loop, long after, Consumer<Commit> onCommit, LongConsumer onGap) {
+    EndlessWatch watch = new EndlessWatch(state, loop, onCommit, onGap);
     watch.follow(after);
     return watch;
   }
 
   private synchronized void follow(long after) {
     if (!closed) {
-      present = host.follow(after, host.watchLoop(), this);
+      present = state.follow(after, loop, this);
     }
   }
 
@@ -50,7 +54,7 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
 
   @Override
   public void lost(long revision) {
-    follow(host.known().revision());
+    follow(state.known().revision());
     onGap.accept(revision);
   }
 

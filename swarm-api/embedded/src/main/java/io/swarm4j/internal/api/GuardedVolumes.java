@@ -25,7 +25,7 @@ record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volu
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
-    return engine.forUsers(engine.caughtUp().thenCompose(done -> removeIfUnused(name)));
+    return engine.forUsers(engine.state().caughtUp().thenCompose(done -> removeIfUnused(name)));
   }
 
   private CompletionStage<Boolean> removeIfUnused(String name) {

@@ -133,6 +133,7 @@ public record JobsApi(Host engine) implements Jobs {
     Service service = find(engine.view(), job);
     JobRun known = run(service, iteration);
     return engine
+        .watches()
         .awaitAsync(view -> !isActive(view, service.id(), iteration), timeout)
         .thenApply(
             inTime -> {

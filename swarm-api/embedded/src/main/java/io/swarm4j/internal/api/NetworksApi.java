@@ -48,7 +48,7 @@ public record NetworksApi(Host engine) implements Networks {
   public CompletionStage<Network> createAsync(NetworkSpec spec) {
     return engine.submit(
         tx -> {
-          NetworkSurroundings surroundings = engine.surroundings();
+          NetworkSurroundings surroundings = engine.network().surroundings(tx);
           boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
           NetworkSpec usable = ofStack ? surroundings.ofStack(spec) : spec;
           Admission.newNetwork(tx, usable, surroundings);
@@ -69,6 +69,7 @@ public record NetworksApi(Host engine) implements Networks {
   public CompletionStage<@Nullable Void> removeAsync(String network) {
     NetworkId id = get(network).id();
     return engine
+        .watches()
         .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
         .thenCompose(inTime -> engine.submit(tx -> remove(tx, network)))
         .thenAccept(removed -> {});
@@ -171,7 +172,7 @@ public record NetworksApi(Host engine) implements Networks {
           pools.add(pool);
           NetworkSpec wider = present.spec().withPools(pools);
           Check.of("NetworkSpec")
-              .addAll(engine.surroundings().check(tx, wider, present.id()))
+              .addAll(engine.network().surroundings(tx).check(tx, wider, present.id()))
               .orThrow();
           return tx.put(
               new Network(present.id(), present.meta(), wider, present.pools(), present.vni()));

@@ -5,6 +5,7 @@ import io.swarm4j.MovePlan;
 import io.swarm4j.NodeAccount;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.Nodes;
+import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.Volumes;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
@@ -22,6 +23,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -45,10 +47,12 @@ public record NodesApi(Host engine) implements Nodes {
   @Override
   public CompletionStage<Node> joinAsync(NodeOptions options) {
     return engine
+        .nodes()
         .startNode(options)
         .thenCompose(
             id ->
                 engine
+                    .watches()
                     .awaitAsync(
                         view -> {
                           Node node = view.node(id);
@@ -64,7 +68,7 @@ public record NodesApi(Host engine) implements Nodes {
   @Override
   public void halt(String node) {
     NodeId id = get(node).id();
-    if (!engine.haltNode(id)) {
+    if (!engine.nodes().haltNode(id)) {
       throw new NotFoundException("node " + node + " does not run in this JVM");
     }
   }
@@ -88,7 +92,11 @@ public record NodesApi(Host engine) implements Nodes {
       ManagerQuorum.requireWithout(tx, present);
     }
     if (present.spec().role() != spec.role()) {
-      engine.requireChangeOfRoles();
+      if (!engine.nodes().areProcesses()) {
+        throw new ConflictException(
+            "nodes of an embedded swarm keep the role that they were started with; nodes that are"
+                + " processes are promoted and demoted while they run");
+      }
     }
     if (spec.equals(present.spec())) {
       return present;
@@ -140,7 +148,7 @@ public record NodesApi(Host engine) implements Nodes {
   @Override
   public boolean awaitDrained(String node, Duration timeout) {
     NodeId id = get(node).id();
-    engine.await(view -> isOver(view, id), timeout);
+    engine.watches().await(view -> isOver(view, id), timeout);
     return isEmptied(engine.view(), id);
   }
 
@@ -148,6 +156,7 @@ public record NodesApi(Host engine) implements Nodes {
   public CompletionStage<Boolean> awaitDrainedAsync(String node, Duration timeout) {
     NodeId id = get(node).id();
     return engine
+        .watches()
         .awaitAsync(view -> isOver(view, id), timeout)
         .thenApply(inTime -> isEmptied(engine.known(), id));
   }
@@ -178,7 +187,7 @@ public record NodesApi(Host engine) implements Nodes {
   @Override
   public Volumes volumes(String node) {
     NodeId id = Lookup.node(engine.known(), node).id();
-    return new GuardedVolumes(engine, id, engine.volumes(id));
+    return new GuardedVolumes(engine, id, ownVolumes(id));
   }
 
   @Override
@@ -209,7 +218,8 @@ public record NodesApi(Host engine) implements Nodes {
               tx.delete(present.id());
               return present.id();
             })
-        .thenAcceptAsync(engine::haltNode, engine.watchLoop()); // not on the leader's: it blocks
+        .thenAcceptAsync(
+            engine.nodes()::haltNode, engine.watches().loop()); // not on the leader's: it blocks
   }
 
   @Override
@@ -227,7 +237,7 @@ public record NodesApi(Host engine) implements Nodes {
   public NodeAccount explain(Node node, View state) {
     return new NodeStanding(
             state,
-            engine.portProblems(),
+            engine.network().portProblems(),
             engine.options().placement(),
             engine.options().time().now())
         .account(node);
@@ -246,5 +256,14 @@ public record NodesApi(Host engine) implements Nodes {
                 .reversed()
                 .thenComparing(Task::id))
         .toList();
+  }
+
+  private Volumes ownVolumes(NodeId node) {
+    Runtime runtime = engine.nodes().runtimes().get(node);
+    if (runtime == null) {
+      throw new UnavailableException(
+          "node " + node + " does not run in this process: ask it for its volumes itself");
+    }
+    return runtime.volumes();
   }
 }

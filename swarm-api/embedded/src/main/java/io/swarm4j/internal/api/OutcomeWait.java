@@ -1,6 +1,7 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Convergence;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.model.Node;
@@ -45,7 +46,7 @@ final class OutcomeWait {
 
   private OutcomeWait(Host host, List<ServiceId> services, Duration timeout, Duration steady) {
     this.host = host;
-    this.loop = host.watchLoop();
+    this.loop = host.watches().loop();
     this.services = services;
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
@@ -60,7 +61,7 @@ final class OutcomeWait {
   static CompletionStage<Map<ServiceId, Convergence>> begin(
       Host host, List<ServiceId> services, Duration timeout, Duration steady) {
     OutcomeWait wait = new OutcomeWait(host, services, timeout, steady);
-    host.untilClosed(wait.result);
+    host.watches().untilClosed(wait.result);
     wait.loop.execute(wait::begin);
     return wait.result;
   }
@@ -77,14 +78,14 @@ final class OutcomeWait {
 
   private void end() {
     next.cancel();
-    Host.closeQuietly(watch);
+    Closeables.quietly(watch);
   }
 
   private void follow() {
     View start = host.known();
     look();
     if (!result.isDone()) {
-      watch = host.watch(start.revision(), this::matters, new Follower());
+      watch = host.watches().watch(start.revision(), this::matters, new Follower());
     }
   }
 
@@ -117,7 +118,9 @@ final class OutcomeWait {
     View view = host.known();
     if (outcomes(view) != null) {
       confirming = true;
-      host.networkInForce().whenComplete((inForce, failure) -> loop.execute(this::confirm));
+      host.network()
+          .inForce(host.known().revision())
+          .whenComplete((inForce, failure) -> loop.execute(this::confirm));
       return;
     }
     next.cancel();

@@ -93,12 +93,12 @@ public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override
   public boolean await(Duration timeout) {
-    return engine.await(view -> !isUnderWay(view), timeout);
+    return engine.watches().await(view -> !isUnderWay(view), timeout);
   }
 
   @Override
   public CompletionStage<Boolean> awaitAsync(Duration timeout) {
-    return engine.awaitAsync(view -> !isUnderWay(view), timeout);
+    return engine.watches().awaitAsync(view -> !isUnderWay(view), timeout);
   }
 
   private static boolean isUnderWay(State state) {

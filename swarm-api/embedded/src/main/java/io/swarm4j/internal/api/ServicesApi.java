@@ -83,7 +83,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
     // A request that writes nothing never reaches the leader, so it must not see a stale state.
     return engine.forUsers(
         ImagePins.ask(registry, List.of(spec))
-            .thenCombine(engine.caughtUp(), (pins, current) -> pins)
+            .thenCombine(engine.state().caughtUp(), (pins, current) -> pins)
             .thenCompose(Actor.keep(pins -> engine.submit(tx -> applied(tx, spec, pins)))));
   }
 
@@ -347,7 +347,8 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   @Override
   public URI uri(String service, int port) {
     View view = engine.view();
-    return new PublishedPorts(view, Lookup.service(view, service), engine.nodeAddresses().keySet())
+    return new PublishedPorts(
+            view, Lookup.service(view, service), engine.nodes().nodeAddresses().keySet())
         .uri(port);
   }
 
@@ -386,7 +387,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   @Override
   public CompletionStage<Convergence> awaitAsync(
       String service, Duration timeout, Duration steady) {
-    engine.requireOpen();
+    engine.watches().requireOpen();
     ServiceId id = get(service).id();
     return engine.forUsers(
         OutcomeWait.begin(engine, List.of(id), timeout, steady)

@@ -86,7 +86,12 @@ public record StacksApi(Host engine) implements Stacks {
   private StackDeployment deployment(
       Transaction tx, Stack stack, List<ServiceSpec> together, ImagePins pins) {
     return new StackDeployment(
-        tx, engine.ids(), engine.admission(tx, together), engine.surroundings(), stack, pins);
+        tx,
+        engine.ids(),
+        engine.admission(tx, together),
+        engine.network().surroundings(tx),
+        stack,
+        pins);
   }
 
   @Override
@@ -128,6 +133,7 @@ public record StacksApi(Host engine) implements Stacks {
         .thenCompose(
             removal ->
                 engine
+                    .watches()
                     .awaitAsync(
                         view ->
                             removal.services().stream()
@@ -193,7 +199,10 @@ public record StacksApi(Host engine) implements Stacks {
   @Override
   public List<Task> tasks(String name) {
     return services(name).stream()
-        .flatMap(service -> engine.services().tasks(service.id().toString()).stream())
+        .flatMap(
+            service ->
+                new ServicesApi(engine, engine.options().registry(), false)
+                    .tasks(service.id().toString()).stream())
         .toList();
   }
 
@@ -204,7 +213,7 @@ public record StacksApi(Host engine) implements Stacks {
 
   @Override
   public CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout) {
-    engine.requireOpen();
+    engine.watches().requireOpen();
     List<Service> services = services(name);
     if (services.isEmpty()) {
       throw NotFoundException.of("stack", name);

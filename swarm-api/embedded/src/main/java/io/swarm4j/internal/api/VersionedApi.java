@@ -115,6 +115,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
         .thenCompose(
             news ->
                 engine
+                    .watches()
                     .awaitAsync(view -> Rotations.judge(view, news).isComplete(), timeout)
                     .thenApply(inTime -> Rotations.judge(engine.known(), news)));
   }

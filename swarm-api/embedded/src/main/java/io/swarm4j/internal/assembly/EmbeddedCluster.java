@@ -1,33 +1,29 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
-import io.swarm4j.PortProblem;
-import io.swarm4j.agent.NameResolver;
-import io.swarm4j.agent.PortMap;
-import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.ToNode;
-import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.admission.Admission;
-import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.internal.explain.PlaneReports;
+import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.explain.Sentences;
-import io.swarm4j.internal.network.NodeNetworks;
+import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Meta;
-import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -38,26 +34,16 @@ import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.network.dataplane.FrontendPlan;
 import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.network.dataplane.LoopbackLease;
-import io.swarm4j.network.dataplane.MachineAddresses;
-import io.swarm4j.network.dataplane.ServedNames;
-import io.swarm4j.network.dataplane.SharedNames;
-import io.swarm4j.network.dataplane.TrafficCounts;
-import io.swarm4j.network.dataplane.UserSpacePlane;
-import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -75,10 +61,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running swarm: its managers, nodes and data plane, put together in order and taken apart in
- * reverse.
+ * A swarm in one JVM: starts its managers, data plane and nodes in order, and ends them in reverse.
  */
-public final class EmbeddedCluster extends Host {
+public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
   /** How long tasks may take to end once they are ended by force. */
@@ -90,27 +75,24 @@ public final class EmbeddedCluster extends Host {
   private static final Duration LOOK = Duration.ofMillis(20);
 
   private final EngineOptions options;
-  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final Closeables resources = new Closeables();
   private final List<Member> members = new ArrayList<>();
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
-  private final Discovery discovery = new Discovery(this::view, this::isHeld);
+
   private final Loop agentLoop;
-  private final Loop watchLoop;
-  private final NodeNetworks nodeNetworks;
-  private volatile NetworkSurroundings surroundings = NetworkSurroundings.NONE;
-  private AddressPlan addresses = AddressPlan.none();
-  private @Nullable UserSpacePlane plane;
+  private final EmbeddedNetwork network;
+  private final Host host;
   private int lastAddress;
   private volatile boolean closed;
 
   private EmbeddedCluster(EngineOptions options) {
-    super(options);
+
     this.options = options;
-    this.agentLoop = own(options.time().newLoop("swarm-" + options.name() + "-agents"));
-    this.watchLoop = own(options.time().newLoop("swarm-" + options.name() + "-watch"));
-    this.nodeNetworks =
-        new NodeNetworks(options, watchLoop, task -> FrontendPlan.drain(view(), task));
-    own(taskAccess());
+    this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
+    Loop watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
+    this.network = new EmbeddedNetwork(options, watchLoop, this::view);
+    this.host = new Host(options, watchLoop, this, this, network);
+    resources.own(host.taskAccess());
   }
 
   /** Starts a swarm; what was started is closed again if that fails. */
@@ -122,7 +104,7 @@ public final class EmbeddedCluster extends Host {
       return engine;
     } catch (RuntimeException failed) {
       try {
-        engine.close();
+        engine.host.close();
       } catch (RuntimeException alsoFailed) {
         failed.addSuppressed(alsoFailed);
       }
@@ -130,51 +112,53 @@ public final class EmbeddedCluster extends Host {
     }
   }
 
-  private <T extends AutoCloseable> T own(T resource) {
-    resources.push(resource);
-    return resource;
+  /** What the facade is given. */
+  public Host host() {
+    return host;
   }
 
   private void open() {
-    EndpointGate gate = (task, revision) -> gate().withdrawn(task, revision);
-    surroundings = NodeNetworks.surroundings(options);
     List<? extends Log> logs = ManagerLogs.of(options);
     boolean onLoopback =
-        options.network() && options.block() == null && !NodeNetworks.areExpected(options);
+        options.network()
+            && options.block() == null
+            && EmbeddedNetwork.ofFirstNodes(options).isEmpty();
     @Nullable LoopbackHome home =
-        onLoopback && LoopbackLease.isSupported() ? own(new LoopbackHome(options.time())) : null;
+        onLoopback && LoopbackLease.isSupported()
+            ? resources.own(new LoopbackHome(options.time()))
+            : null;
     for (int i = 0; i < logs.size(); i++) {
       String thread = "swarm-" + options.name() + "-manager" + (i + 1);
-      members.add(new Member(thread, options, logs.get(i), gate, home));
+      members.add(new Member(thread, options, logs.get(i), network, home));
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     members.forEach(member -> member.onLeading(() -> led.complete(null)));
     members.forEach(member -> member.store.open());
-    waiting().join(led, options.startTimeout());
+    host.waiting().join(led, options.startTimeout());
+    AddressPlan addresses;
     if (options.network() && options.block() != null) {
       addresses = AddressPlan.of(options.block());
     } else if (home != null) {
-      join(submit(NetworkLookup::ingress)); // by then it has been looked for
+      host.join(submit(NetworkLookup::ingress)); // by then it has been looked for
       addresses = home.plan();
     } else if (onLoopback) {
-      addresses = AddressPlan.sharingOne(join(submit(NetworkLookup::ingress)));
+      addresses = AddressPlan.sharingOne(host.join(submit(NetworkLookup::ingress)));
       LOG.info(
           "swarm={} 127.0.0.1 is the only loopback address here: all nodes and tasks share it",
           options.name());
+    } else {
+      addresses = AddressPlan.none();
     }
-    join(
+    host.join(
         submit(
             tx -> {
               assignRoles(tx);
               Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
-              return addresses.bootstrap(tx, ids(), locked(fresh));
+              return addresses.bootstrap(tx, ids(), ClusterApi.locked(fresh, false));
             }));
-    if (addresses.isLeased()) {
-      surroundings = surroundings.withCarried(addresses.overlays());
-      startPlane();
-    }
+    resources.own(network).start(addresses, members.get(0).store);
     for (NodeOptions node : options.nodes()) {
-      join(startNode(node));
+      host.join(startNode(node));
     }
     awaitNodes();
   }
@@ -199,64 +183,29 @@ public final class EmbeddedCluster extends Host {
     }
   }
 
-  private EndpointGate gate() {
-    if (plane != null) {
-      return plane;
-    }
-    return nodeNetworks.isEmpty() ? EndpointGate.OPEN : nodeNetworks;
-  }
-
-  private void startPlane() {
-    plane =
-        own(
-            UserSpacePlane.following(
-                members.get(0).store,
-                options.name(),
-                options.time(),
-                new MachineAddresses(options.localhost(), this::isHeld, addresses.ports()),
-                discovery));
-  }
-
-  /**
-   * Whether an address leads to a task of this swarm. Without a data plane it leads nowhere, or to
-   * somebody else; in virtual time nobody calls it.
-   */
-  private boolean isHeld(Ip address) {
-    return addresses.holds(address)
-        || !nodeNetworks.isEmpty()
-        || !(options.time() instanceof RealTime);
-  }
-
-  /**
-   * Starts a node and lets it join; a node of that name that an earlier life of the swarm had keeps
-   * its identity.
-   */
   @Override
   public CompletionStage<NodeId> startNode(NodeOptions node) {
-    NodeNetwork network = nodeNetworks.of(node);
-    String address = network == null ? nodeAddress() : network.address();
-    return submit(tx -> identity(tx, node, address))
+    NodeNetwork plane = network.add(node);
+    String address = plane == null ? nodeAddress() : plane.address();
+    return host.submit(tx -> identity(tx, node, address))
         .thenApply(
             id -> {
               LocalNode local =
                   new LocalNode(
-                      id, node, address, options, agentLoop, new LeaderOfThisJvm(), names());
+                      id,
+                      node,
+                      address,
+                      options,
+                      agentLoop,
+                      new LeaderOfThisJvm(),
+                      network.names());
               localNodes.put(id, local);
-              if (network != null) {
-                network.begin(id, this::view, members.get(0).store.feed());
+              if (plane != null) {
+                plane.begin(id, this::view, members.get(0).store.feed());
               }
               local.agent.start();
               return id;
             });
-  }
-
-  /** What tasks find by name, and the servers for those that are programs of their own. */
-  private NameResolver names() {
-    PortMap ports = addresses.ports();
-    if (ports != null) {
-      return new SharedNames(discovery, ports);
-    }
-    return plane == null ? discovery : new ServedNames(discovery, this::view, this::isHeld);
   }
 
   private NodeId identity(Transaction tx, NodeOptions node, String address) {
@@ -289,20 +238,21 @@ public final class EmbeddedCluster extends Host {
   }
 
   private synchronized String nodeAddress() {
-    return addresses.nodeAddress(++lastAddress);
+    return network.plan().nodeAddress(++lastAddress);
   }
 
   private void awaitNodes() {
     boolean ready =
-        await(
-            view ->
-                localNodes.keySet().stream()
-                    .allMatch(
-                        id -> {
-                          Node node = view.node(id);
-                          return node != null && node.status().state() == NodeState.READY;
-                        }),
-            options.startTimeout());
+        host.watches()
+            .await(
+                view ->
+                    localNodes.keySet().stream()
+                        .allMatch(
+                            id -> {
+                              Node node = view.node(id);
+                              return node != null && node.status().state() == NodeState.READY;
+                            }),
+                options.startTimeout());
     if (!ready) {
       throw new UnavailableException(
           "nodes did not become ready within "
@@ -330,15 +280,15 @@ public final class EmbeddedCluster extends Host {
   @Override
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     if (closed) {
-      return CompletableFuture.failedFuture(new UnavailableException(CLOSED));
+      return CompletableFuture.failedFuture(new UnavailableException(Host.CLOSED));
     }
     if (!isBetweenLeaders()) {
-      return super.submit(request);
+      return manager().control().submit(request);
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
-    untilClosed(led);
+    host.watches().untilClosed(led);
     awaitLeader(led, options.time().now().plus(LEADERLESS));
-    return forUsers(led.thenCompose(Actor.keep(done -> leader().control().submit(request))));
+    return led.thenCompose(Actor.keep(done -> manager().control().submit(request)));
   }
 
   private void awaitLeader(CompletableFuture<@Nullable Void> led, Instant deadline) {
@@ -357,7 +307,7 @@ public final class EmbeddedCluster extends Host {
   }
 
   @Override
-  public Manager leader() {
+  public Manager manager() {
     for (Member member : members) {
       if (member.manager.isLeading()) {
         return member.manager;
@@ -383,7 +333,7 @@ public final class EmbeddedCluster extends Host {
   @Override
   public View known() {
     if (!isBetweenLeaders()) {
-      return members.isEmpty() ? View.EMPTY : super.known();
+      return members.isEmpty() ? View.EMPTY : manager().store().view();
     }
     return members.stream()
         .map(member -> member.store.view())
@@ -391,35 +341,22 @@ public final class EmbeddedCluster extends Host {
         .orElse(View.EMPTY);
   }
 
-  /** Completes once what is committed now is in force in the data plane, too. */
   @Override
-  public CompletionStage<@Nullable Void> networkInForce() {
-    UserSpacePlane present = plane;
-    return present == null
-        ? nodeNetworks.inForce(view().revision())
-        : present.inForce(view().revision());
+  public boolean areProcesses() {
+    return false;
   }
 
   @Override
-  public NetworkSurroundings surroundings() {
-    return surroundings;
+  public NodeStreams streams() {
+    return manager().dispatcher().streams();
   }
 
   @Override
-  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
-    UserSpacePlane present = plane;
-    return present == null
-        ? nodeNetworks.diagnose(repair, view().revision())
-        : PlaneReports.diagnose(present, options.name(), repair);
+  public Map<NodeId, Runtime> runtimes() {
+    return localNodes.values().stream()
+        .collect(Collectors.toMap(node -> node.id, node -> node.runtime));
   }
 
-  @Override
-  public TrafficCounts traffic() {
-    UserSpacePlane present = plane;
-    return present == null ? TrafficCounts.NONE : present.counts();
-  }
-
-  /** Takes a node of this JVM away, as a power cut would; returns whether there was one. */
   @Override
   public boolean haltNode(NodeId id) {
     LocalNode node = localNodes.remove(id);
@@ -427,22 +364,10 @@ public final class EmbeddedCluster extends Host {
       return false;
     }
     node.agent.halt();
-    nodeNetworks.forget(node.options);
+    network.forget(node.options);
     return true;
   }
 
-  @Override
-  public Volumes volumes(NodeId id) {
-    LocalNode node = localNodes.get(id);
-    return node == null ? super.volumes(id) : node.runtime.volumes();
-  }
-
-  @Override
-  public Loop watchLoop() {
-    return watchLoop;
-  }
-
-  /** Addresses at which published ports answer, by host name. */
   @Override
   public Map<String, String> nodeAddresses() {
     Map<String, String> byName = new TreeMap<>();
@@ -457,31 +382,7 @@ public final class EmbeddedCluster extends Host {
   }
 
   @Override
-  public Map<String, InetSocketAddress> nameServers() {
-    Map<String, InetSocketAddress> byName = new TreeMap<>();
-    UserSpacePlane present = plane;
-    if (present != null) {
-      View view = view();
-      present
-          .nameServers()
-          .forEach(
-              (id, address) -> {
-                Network network = view.network(id);
-                if (network != null) {
-                  byName.put(network.name(), address);
-                }
-              });
-    }
-    return byName;
-  }
-
-  @Override
-  public List<PortProblem> portProblems() {
-    return plane == null ? nodeNetworks.portProblems() : PlaneReports.problems(plane);
-  }
-
-  @Override
-  public void close(Duration limit) {
+  public void close(Host facade, Duration limit) {
     Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit));
   }
 
@@ -491,25 +392,24 @@ public final class EmbeddedCluster extends Host {
       return;
     }
     closed = true;
-    endWaits();
-    closeQuietly(new MemberGroup(options, members));
+    host.watches().close();
+    Closeables.quietly(new MemberGroup(options, members));
     CompletableFuture<?>[] ends =
         localNodes.values().stream()
             .map(node -> node.agent.retire(limit).toCompletableFuture())
             .toArray(CompletableFuture[]::new);
-    closeQuietly(() -> waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
-    localNodes.values().forEach(Host::closeQuietly);
+    Closeables.quietly(
+        () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
+    localNodes.values().forEach(Closeables::quietly);
     localNodes.clear();
-    while (!resources.isEmpty()) {
-      closeQuietly(resources.pop());
-    }
+    resources.close();
   }
 
   /** Leads the nodes of this JVM to whichever manager leads now. */
   private final class LeaderOfThisJvm implements Managers {
     @Override
     public Link connect(Consumer<ToNode> receiver, Runnable onClose) {
-      return new LocalManagers(leader().dispatcher()).connect(receiver, onClose);
+      return new LocalManagers(manager().dispatcher()).connect(receiver, onClose);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -45,7 +45,7 @@ final class FailoverWatches {
     }
 
     private void follow(ChangeFeed feed) {
-      Host.closeQuietly(present);
+      Closeables.quietly(present);
       try {
         present = feed.watch(seen, change -> true, executor, this);
       } catch (ConflictException tooOld) {
@@ -71,7 +71,7 @@ final class FailoverWatches {
     @Override
     public void close() {
       watches.remove(this);
-      Host.closeQuietly(present);
+      Closeables.quietly(present);
     }
   }
 }

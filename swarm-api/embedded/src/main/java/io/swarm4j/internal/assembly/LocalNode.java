@@ -1,6 +1,7 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.NodeOptions;
+import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
@@ -34,12 +35,9 @@ final class LocalNode implements AutoCloseable {
   }
 
   private static Runtime runtime(NodeOptions node, EngineOptions engine, Loop loop) {
-    var own = engine.runtimeOf().get(node.name());
-    if (own != null) {
-      return own.create(node, engine.time(), loop);
-    }
-    if (engine.runtime() != null) {
-      return engine.runtime().create(node, engine.time(), loop);
+    RuntimeFactory factory = engine.runtimeFor(node);
+    if (factory != null) {
+      return factory.create(node, engine.time(), loop);
     }
     return JvmRuntime.builder(engine.time())
         .images(engine.images())

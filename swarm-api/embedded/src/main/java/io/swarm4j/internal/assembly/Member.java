@@ -4,10 +4,9 @@ import io.swarm4j.dispatcher.Dispatcher;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.internal.network.NodeNetworks;
+import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
@@ -57,14 +56,6 @@ public final class Member implements AutoCloseable {
         threadName);
   }
 
-  public static AllocatorOptions allocation(EngineOptions options) {
-    boolean perNode = NodeNetworks.areExpected(options);
-    return AllocatorOptions.DEFAULT
-        .withAddressForEveryTask(options.network() && !perNode)
-        .withAddressForEveryNode(perNode)
-        .withForeignRoutes(NodeNetworks.surroundings(options).foreignRoutes());
-  }
-
   /** Owns {@code manager} and its loop from now on; before its store is opened. */
   public Member(Manager manager, Time time) {
     this(manager, time, "swarm");
@@ -87,7 +78,7 @@ public final class Member implements AutoCloseable {
     if (home != null) {
       components.add(home);
     }
-    components.addAll(Components.of(allocation(options), options.placement()));
+    components.addAll(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
     if (log instanceof ReplicatedLog replicated) {
       components.add(new ManagerStanding(replicated::members, Node::hostname));
     }

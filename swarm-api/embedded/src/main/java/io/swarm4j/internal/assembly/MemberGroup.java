@@ -1,7 +1,7 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.VirtualTime;
@@ -25,14 +25,14 @@ record MemberGroup(EngineOptions options, List<Member> members) implements AutoC
     if (options.time() instanceof VirtualTime) {
       List<Member> reversed = new ArrayList<>(members);
       java.util.Collections.reverse(reversed);
-      reversed.forEach(Host::closeQuietly);
+      reversed.forEach(Closeables::quietly);
       return;
     }
     rest();
     ThreadFactory threads = options.time().newThreads("swarm-" + options.name() + "-close");
     List<Thread> closing = new ArrayList<>();
     for (Member member : members) {
-      Thread thread = threads.newThread(() -> Host.closeQuietly(member));
+      Thread thread = threads.newThread(() -> Closeables.quietly(member));
       thread.start();
       closing.add(thread);
     }

@@ -1,12 +1,11 @@
 package io.swarm4j.internal.network;
 
-import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.internal.explain.PlaneReports;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.SwarmException;
@@ -18,16 +17,18 @@ import io.swarm4j.network.dataplane.FrontendPlan;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.network.dataplane.MachineAddresses;
 import io.swarm4j.network.dataplane.Neighbours;
-import io.swarm4j.network.dataplane.TrafficCounts;
 import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
@@ -44,11 +45,10 @@ import org.slf4j.LoggerFactory;
  * as it is a manager, whoever leads, so that published ports and connections outlast a change of
  * the leader. When it ends, the leader takes its place. Thread-safe.
  */
-public final class LeaderNetwork extends ManagerNetwork {
+public final class LeaderNetwork extends UserSpaceNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderNetwork.class);
   private static final Duration RETRY = Duration.ofMillis(200);
 
-  private final String name;
   private final Time time;
   private final boolean localhost;
   private final Neighbours neighbours;
@@ -76,9 +76,10 @@ public final class LeaderNetwork extends ManagerNetwork {
       boolean localhost,
       Neighbours neighbours,
       Supplier<@Nullable UserSpacePlane> earlier) {
+    super(name);
     this.neighbours = neighbours;
     this.earlier = earlier;
-    this.name = name;
+
     this.time = time;
     this.localhost = localhost;
     this.loop = time.newLoop("swarm-" + name + "-leader-network");
@@ -89,7 +90,8 @@ public final class LeaderNetwork extends ManagerNetwork {
     return plane != null;
   }
 
-  private @Nullable UserSpacePlane carrying() {
+  @Override
+  @Nullable UserSpacePlane carrying() {
     UserSpacePlane own = plane;
     return own != null ? own : earlier.get();
   }
@@ -197,7 +199,7 @@ public final class LeaderNetwork extends ManagerNetwork {
     UserSpacePlane open = plane;
     plane = null;
     if (open != null) {
-      Host.closeQuietly(open);
+      Closeables.quietly(open);
     }
     plan.close();
     plan = AddressPlan.none();
@@ -205,8 +207,7 @@ public final class LeaderNetwork extends ManagerNetwork {
 
   @Override
   public CompletionStage<Void> withdrawn(Task task, long revision) {
-    UserSpacePlane open = carrying();
-    CompletionStage<Void> here = open == null ? followed() : open.withdrawn(task, revision);
+    CompletionStage<Void> here = super.withdrawn(task, revision);
     Manager manager = leading;
     View view = manager == null ? View.EMPTY : manager.store().view();
     return view.nodes().stream().anyMatch(neighbours.elsewhere())
@@ -219,49 +220,6 @@ public final class LeaderNetwork extends ManagerNetwork {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.schedule(FOLLOWED_AFTER.plus(FrontendPlan.drain(view, task)), () -> done.complete(null));
     return done;
-  }
-
-  /** Completes once another process that carries the traffic knows what is committed now. */
-  private CompletionStage<Void> followed() {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    if (elsewhere) {
-      loop.schedule(FOLLOWED_AFTER, () -> done.complete(null));
-    } else {
-      done.complete(null);
-    }
-    return done;
-  }
-
-  @Override
-  public CompletionStage<@Nullable Void> inForce(long revision) {
-    UserSpacePlane open = carrying();
-    return open == null ? followed() : open.inForce(revision);
-  }
-
-  @Override
-  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
-    UserSpacePlane open = carrying();
-    return open == null
-        ? CompletableFuture.completedFuture(List.of())
-        : PlaneReports.diagnose(open, name, repair);
-  }
-
-  @Override
-  public TrafficCounts counts() {
-    UserSpacePlane open = carrying();
-    return open == null ? TrafficCounts.NONE : open.counts();
-  }
-
-  @Override
-  public List<PortProblem> problems() {
-    UserSpacePlane open = carrying();
-    Manager manager = leading;
-    if (open != null) {
-      return PlaneReports.problems(open);
-    }
-    return possible || manager == null
-        ? List.of()
-        : PlaneReports.withoutAddresses(manager.store().view());
   }
 
   @Override
@@ -277,5 +235,46 @@ public final class LeaderNetwork extends ManagerNetwork {
     } finally {
       loop.close();
     }
+  }
+
+  @Override
+  NetworkAccess otherwise() {
+    return new CarriedElsewhere();
+  }
+
+  /** Another process of this machine carries the traffic, or none does. */
+  private final class CarriedElsewhere implements NetworkAccess {
+    @Override
+    public CompletionStage<@Nullable Void> inForce(long revision) {
+      CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+      if (elsewhere) {
+        loop.schedule(FOLLOWED_AFTER, () -> done.complete(null));
+      } else {
+        done.complete(null);
+      }
+      return done;
+    }
+
+    @Override
+    public List<PortProblem> portProblems() {
+      Manager manager = leading;
+      return possible || manager == null ? List.of() : withoutAddresses(manager.store().view());
+    }
+  }
+
+  /** The published ports of nodes that are processes, on a machine without addresses for them. */
+  private static List<PortProblem> withoutAddresses(View view) {
+    return EndpointTable.of(view).frontends().stream()
+        .filter(place -> place.address() == null)
+        .map(
+            place ->
+                new PortProblem(
+                    Objects.requireNonNull(view.service(place.service())).name(),
+                    "",
+                    InetSocketAddress.createUnresolved("127.0.0.1", place.port()),
+                    "nodes that are processes of one machine need loopback addresses of their own,"
+                        + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; found a new"
+                        + " swarm then, or start its nodes in one JVM"))
+        .toList();
   }
 }

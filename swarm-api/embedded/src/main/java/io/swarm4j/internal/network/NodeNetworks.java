@@ -2,95 +2,92 @@ package io.swarm4j.internal.network;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeNetwork;
-import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
-import io.swarm4j.RuntimeFactory;
-import io.swarm4j.dispatcher.EndpointGate;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.internal.explain.Sentences;
-import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
+import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.FrontendPlan;
+import io.swarm4j.store.State;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data planes that came with the runtimes of nodes. A task is stopped once all of them have
- * taken its endpoint out, or the time for that is over, and its connections have had theirs to end.
+ * The data planes that come with the runtimes of this process's nodes. A task is stopped once all
+ * of them have taken its endpoint out, or the time for that is over, and its connections have had
+ * theirs to end.
  */
-public final class NodeNetworks implements EndpointGate {
+public final class NodeNetworks implements ManagerNetwork {
   private static final Duration WITHDRAWAL_LEASE = Duration.ofSeconds(5);
   private static final Duration DIAGNOSIS_LIMIT = Duration.ofSeconds(20);
 
-  private final EngineOptions options;
   private final Loop loop;
-  private final Function<Task, Duration> drain;
+  private final Supplier<View> views;
+  private final Duration lag;
   private final Map<String, NodeNetwork> byNode = new ConcurrentHashMap<>();
+  private volatile NetworkSurroundings surroundings = NetworkSurroundings.NONE;
 
   /**
    * Of no node yet.
    *
-   * @param drain how long the connections of a task that is withdrawn may take to end
+   * @param views gives the state that the data planes follow
+   * @param lag how much later the data planes of other processes follow; zero if there are none
    */
-  public NodeNetworks(EngineOptions options, Loop loop, Function<Task, Duration> drain) {
-    this.options = options;
+  public NodeNetworks(Loop loop, Supplier<View> views, Duration lag) {
     this.loop = loop;
-    this.drain = drain;
+    this.views = views;
+    this.lag = lag;
   }
 
-  /** Whether the first nodes of the swarm bring their own. */
-  public static boolean areExpected(EngineOptions options) {
-    return options.nodes().stream().anyMatch(node -> find(options, node) != null);
+  /** Adds the data plane of a node. */
+  public void add(String node, NodeNetwork network) {
+    byNode.put(node, network);
   }
 
-  /** What networks have to fit into at the first nodes. Blocks. */
-  public static NetworkSurroundings surroundings(EngineOptions options) {
-    List<NodeNetwork> planes = new ArrayList<>();
-    Set<Subnet> routes = new LinkedHashSet<>();
-    for (NodeOptions node : options.nodes()) {
-      NodeNetwork plane = find(options, node);
-      if (plane != null) {
-        planes.add(plane);
-        routes.addAll(plane.hostRoutes());
-      }
-    }
-    return new NetworkSurroundings(List.copyOf(routes), List.copyOf(planes), List.of());
+  /** What networks have to fit into at some data planes. Blocks. */
+  static NetworkSurroundings around(List<NodeNetwork> planes) {
+    return new NetworkSurroundings(
+        planes.stream().flatMap(plane -> plane.hostRoutes().stream()).distinct().toList(),
+        planes,
+        List.of());
   }
 
-  private static @Nullable NodeNetwork find(EngineOptions options, NodeOptions node) {
-    RuntimeFactory factory = options.runtimeOf().get(node.name());
-    RuntimeFactory used = factory == null ? options.runtime() : factory;
-    return used == null ? null : used.network();
+  /** Reads the routes of the hosts of the present nodes. Blocks. */
+  public NodeNetworks survey() {
+    surroundings = around(List.copyOf(byNode.values()));
+    return this;
   }
 
-  /** The one of a node; null if it has none. */
-  public @Nullable NodeNetwork of(NodeOptions node) {
-    NodeNetwork network = find(options, node);
-    if (network != null) {
-      byNode.put(node.name(), network);
-    }
-    return network;
+  @Override
+  public NetworkSurroundings surroundings(State state) {
+    return surroundings;
   }
 
-  /** A node is no more: nobody waits for its data plane. */
-  public void forget(NodeOptions node) {
-    byNode.remove(node.name());
+  @Override
+  public AllocatorOptions allocation() {
+    return AllocatorOptions.DEFAULT
+        .withAddressForEveryNode(true)
+        .withForeignRoutes(surroundings.foreignRoutes());
   }
 
-  /** Published ports that are not open on some node. */
+  /** Waits no longer for the data plane of a node. */
+  public void forget(String node) {
+    byNode.remove(node);
+  }
+
+  @Override
   public List<PortProblem> portProblems() {
     return byNode.values().stream().flatMap(plane -> plane.portProblems().stream()).toList();
   }
@@ -100,20 +97,24 @@ public final class NodeNetworks implements EndpointGate {
   }
 
   /** Completes once a revision is in force on all nodes, or the time for that is over. */
+  @Override
   public CompletionStage<@Nullable Void> inForce(long revision) {
     Collection<NodeNetwork> all = byNode.values();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    Runnable finish = () -> done.complete(null);
     CompletableFuture.allOf(
             all.stream()
                 .map(network -> network.inForce(revision).toCompletableFuture())
                 .toArray(CompletableFuture[]::new))
-        .thenRun(() -> done.complete(null));
-    loop.schedule(WITHDRAWAL_LEASE, () -> done.complete(null));
+        .thenRun(lag.isZero() ? finish : () -> loop.schedule(lag, finish));
+    loop.schedule(WITHDRAWAL_LEASE, finish);
     return done;
   }
 
   /** One diagnosis per node, by name; a node that does not answer in time says so. */
-  public CompletionStage<List<Diagnosis>> diagnose(boolean repair, long intended) {
+  @Override
+  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    long intended = views.get().revision();
     List<CompletableFuture<Diagnosis>> all = new ArrayList<>();
     new TreeMap<>(byNode)
         .forEach(
@@ -150,8 +151,12 @@ public final class NodeNetworks implements EndpointGate {
 
   @Override
   public CompletionStage<Void> withdrawn(Task task, long revision) {
+    if (isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    Duration drain = FrontendPlan.drain(views.get(), task);
     CompletableFuture<Void> done = new CompletableFuture<>();
-    inForce(revision).thenRun(() -> loop.schedule(drain.apply(task), () -> done.complete(null)));
+    inForce(revision).thenRun(() -> loop.schedule(drain, () -> done.complete(null)));
     return done;
   }
 }

@@ -12,11 +12,11 @@ import io.swarm4j.ServicePlan.Step;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.assembly.Components;
-import io.swarm4j.internal.assembly.Member;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.model.Drain;
 import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.Node;
@@ -95,7 +95,7 @@ public final class DryRun implements AutoCloseable {
     loop = time.newLoop("plan");
     store = new Store(loop, MemoryLog.startingAt(start));
     List<Reconciler> components =
-        new ArrayList<>(Components.of(Member.allocation(options), options.placement()));
+        new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);

@@ -32,7 +32,7 @@ class EmbeddedClusterTest {
 
   @AfterEach
   void close() {
-    engine.close();
+    engine.host().close();
   }
 
   private static Service service(String name) {
@@ -41,7 +41,7 @@ class EmbeddedClusterTest {
 
   /** Ends the manager that leads, and does something before the next one does. */
   private void betweenLeaders(Runnable work) {
-    Store store = engine.leader().store();
+    Store store = engine.manager().store();
     store.onLeadership(
         new Store.Leadership() {
           @Override
@@ -74,7 +74,7 @@ class EmbeddedClusterTest {
   @Test
   void whatWasConfirmedIsStillRead() {
     betweenLeaders(() -> {}); // the first manager follows no more
-    engine.join(engine.submit(tx -> tx.put(service("web"))));
+    engine.host().join(engine.submit(tx -> tx.put(service("web"))));
     CompletableFuture<Service> read = new CompletableFuture<>();
 
     betweenLeaders(() -> read.complete(engine.known().serviceNamed("web")));

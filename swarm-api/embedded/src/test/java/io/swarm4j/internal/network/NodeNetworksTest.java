@@ -3,28 +3,24 @@ package io.swarm4j.internal.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Diagnosis;
-import io.swarm4j.ImageResolver;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.jvm.JvmImages;
-import io.swarm4j.event.AuditTrail;
-import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.AppliedRevision;
 import io.swarm4j.network.dataplane.Difference;
-import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.network.dataplane.FrontendPlan;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
-import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -33,35 +29,16 @@ import org.junit.jupiter.api.Test;
 
 /** How long the stop of a task waits for the data planes of nodes. */
 class NodeNetworksTest {
-  private static final Duration DRAIN = Duration.ofSeconds(2);
+  private static final View STATE = withARunningTask();
+  private static final Task TASK = STATE.tasks().get(0);
+  private static final Duration DRAIN = FrontendPlan.drain(STATE, TASK);
   private static final Duration LEASE = Duration.ofSeconds(5);
 
   private final VirtualTime time = new VirtualTime(1);
   private final Plane first = new Plane();
   private final Plane second = new Plane();
-  private final NodeOptions one = NodeOptions.worker("one");
-  private final NodeOptions two = NodeOptions.worker("two");
   private final NodeNetworks networks =
-      new NodeNetworks(
-          new EngineOptions(
-              "test",
-              List.of(one, two),
-              JvmImages.NONE,
-              null,
-              Map.of("one", first, "two", second),
-              time,
-              ClusterSpec.DEFAULT,
-              PlacementOptions.DEFAULT,
-              null,
-              true,
-              false,
-              null,
-              LEASE,
-              AccessPolicy.OPEN,
-              new AuditTrail(time.now()),
-              ImageResolver.NONE),
-          time.newLoop("networks"),
-          task -> DRAIN);
+      new NodeNetworks(time.newLoop("networks"), () -> STATE, Duration.ZERO);
 
   /** A data plane that is told what it has applied. */
   private static final class Plane implements RuntimeFactory, NodeNetwork {
@@ -104,14 +81,22 @@ class NodeNetworksTest {
     }
   }
 
+  private static View withARunningTask() {
+    try (SimulatedSwarm sim = SimulatedSwarm.builder().start()) {
+      sim.swarm().services().create(ServiceSpec.of("web", "any"));
+      sim.swarm().services().awaitConverged("web", Duration.ofMinutes(1));
+      return sim.swarm().view();
+    }
+  }
+
   @BeforeEach
   void start() {
-    networks.of(one);
-    networks.of(two);
+    networks.add("one", first);
+    networks.add("two", second);
   }
 
   private CompletableFuture<Void> withdrawn() {
-    return networks.withdrawn(null, 7).toCompletableFuture();
+    return networks.withdrawn(TASK, 7).toCompletableFuture();
   }
 
   @Test
@@ -141,7 +126,7 @@ class NodeNetworksTest {
 
   @Test
   void aNodeThatWasTakenAwayIsNotWaitedFor() {
-    networks.forget(two);
+    networks.forget("two");
     CompletableFuture<Void> done = withdrawn();
     first.applied.reached(7);
 
@@ -153,7 +138,7 @@ class NodeNetworksTest {
   void aPlaneThatDoesNotAnswerTheDoctorIsTold() {
     first.found.complete(List.of());
     first.applied.reached(9);
-    CompletableFuture<List<Diagnosis>> found = networks.diagnose(false, 9).toCompletableFuture();
+    CompletableFuture<List<Diagnosis>> found = networks.diagnose(false).toCompletableFuture();
     time.advance(Duration.ofSeconds(20));
 
     assertThat(found).isCompleted();

@@ -6,11 +6,12 @@ import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditTrail;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.assembly.Member;
 import io.swarm4j.internal.network.LeaderNetwork;
 import io.swarm4j.internal.network.ManagerNetwork;
-import io.swarm4j.internal.network.RuntimeNetwork;
+import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.FeatureLevel;
@@ -55,8 +56,8 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ public final class ManagerPart implements AutoCloseable {
   /** How often to look for managers in a state that came as a whole. */
   private static final Duration LEARN_PERIOD = Duration.ofSeconds(2);
 
-  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final Closeables resources = new Closeables();
   private final NodeSettings settings;
   private final OwnCredentials own;
   private final NodeId self;
@@ -120,24 +121,14 @@ public final class ManagerPart implements AutoCloseable {
     this.address = settings.listen();
     this.self = own.credentials().identity().node();
     String name = settings.hostname();
-    NodeNetwork ofRuntime = settings.runtime().network();
-    network =
-        own(
-            ofRuntime == null
-                ? new LeaderNetwork(
-                    name,
-                    settings.time(),
-                    settings.publishOnLocalhost(),
-                    machine == null ? Neighbours.NONE : machine.neighbours(),
-                    machine == null ? () -> null : machine::plane)
-                : new RuntimeNetwork(name, ofRuntime, this::view, settings.time()));
+    String thread = "swarm-" + name + "-manager";
+    network = resources.own(newNetwork(machine));
     List<Reconciler> components = new ArrayList<>();
     components.add(forwarded);
     components.add(new ManagerRoster(self, this::whereabouts, group::answering));
     components.add(new RoleChanges(group::remove));
     components.add(new RootChange(this::askToRenew));
     components.addAll(Components.of(network.allocation(), settings.placement()));
-    String thread = "swarm-" + name + "-manager";
     manager =
         new Manager(
             settings.time().newLoop(thread),
@@ -145,14 +136,16 @@ public final class ManagerPart implements AutoCloseable {
             group.log(),
             network,
             components);
-    own(new Member(manager, settings.time(), thread));
+    resources.own(new Member(manager, settings.time(), thread));
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
     group.admitBy(manager);
     network.follow(manager);
     manager.store().onLeadership(new FirstLeadership());
     manager.store().onCommit(carriedOut::committed);
     manager.store().onCommit(this::committed);
-    work = own(new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
+    work =
+        resources.own(
+            new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
     admissions =
         new JoinService(
             manager,
@@ -168,15 +161,27 @@ public final class ManagerPart implements AutoCloseable {
             manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
   }
 
-  private <T extends AutoCloseable> T own(T resource) {
-    resources.push(resource);
-    return resource;
+  private ManagerNetwork newNetwork(@Nullable HostDataPlane machine) {
+    String name = settings.hostname();
+    NodeNetwork ofRuntime = settings.runtime().network();
+    if (ofRuntime == null) {
+      return new LeaderNetwork(
+          name,
+          settings.time(),
+          settings.publishOnLocalhost(),
+          machine == null ? Neighbours.NONE : machine.neighbours(),
+          machine == null ? () -> null : machine::plane);
+    }
+    Loop loop = resources.own(settings.time().newLoop("swarm-" + name + "-withdrawals"));
+    NodeNetworks planes = new NodeNetworks(loop, this::view, ManagerNetwork.FOLLOWED_AFTER);
+    planes.add(name, ofRuntime);
+    return planes.survey();
   }
 
   /** Listens for other nodes; they are told to wait until {@link #open}. */
   void listen(GrpcEventLoops loops) {
     NodeServer server =
-        own(
+        resources.own(
             NodeServer.start(
                 settings.listen().resolve(),
                 NodeTls.server(own),
@@ -193,7 +198,7 @@ public final class ManagerPart implements AutoCloseable {
                     () -> audit.part(settings.hostname()),
                     this::learnPeer,
                     this::leader)));
-    own((AutoCloseable) sessions::closeAll);
+    resources.own((AutoCloseable) sessions::closeAll);
     address = Advertised.address(settings, server.port());
   }
 
@@ -265,7 +270,7 @@ public final class ManagerPart implements AutoCloseable {
             manager,
             carriedOut,
             this::isOnlyManager,
-            own(new ReadBarrier(manager, this::barrier)),
+            resources.own(new ReadBarrier(manager, this::barrier)),
             calls,
             streams,
             audits,
@@ -414,9 +419,7 @@ public final class ManagerPart implements AutoCloseable {
   @Override
   public void close() {
     diskLock.finish();
-    while (!resources.isEmpty()) {
-      Closeables.quietly(resources.pop());
-    }
+    resources.close();
   }
 
   private final class FirstLeadership implements Store.Leadership {

@@ -9,12 +9,13 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.assembly.ProcessHost;
-import io.swarm4j.internal.assembly.WorkerHost;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.assembly.ManagerBackend;
 import io.swarm4j.internal.network.ManagerNetwork;
-import io.swarm4j.internal.network.OwnPlane;
+import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
@@ -56,7 +57,6 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +92,7 @@ public final class MemberNode implements AutoCloseable {
   /** How long the only manager may take to lead before it looks for others. */
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
-  private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
+  private final Closeables resources = new Closeables();
   private final NodeSettings settings;
   private final NodeDirectory directory;
   private final OwnCredentials own;
@@ -110,7 +110,7 @@ public final class MemberNode implements AutoCloseable {
   private final @Nullable HostDataPlane machine;
   private final Agent agent;
   private final WorkerPart worker;
-  private final FollowedState state = own(new FollowedState());
+  private final FollowedState state = resources.own(new FollowedState());
   private final NetworkStateReceiver briefed = new NetworkStateReceiver(state);
   private @Nullable AutoCloseable following;
   private volatile @Nullable ManagerPart manager;
@@ -133,18 +133,19 @@ public final class MemberNode implements AutoCloseable {
     String name = "swarm-" + settings.hostname();
     Chance chance = time.newChance();
     audit = new AuditTrail(time.now());
-    connections = own(new GrpcEventLoops(name + "-net", time));
-    roles = own(time.newLoop(name + "-role"));
-    agentLoop = own(time.newLoop(name + "-agent"));
-    watchLoop = own(time.newLoop(name + "-watch"));
+    connections = resources.own(new GrpcEventLoops(name + "-net", time));
+    roles = resources.own(time.newLoop(name + "-role"));
+    agentLoop = resources.own(time.newLoop(name + "-agent"));
+    watchLoop = resources.own(time.newLoop(name + "-watch"));
     known =
         new KnownManagers(
             memory.managers(),
             addresses -> directory.update(present -> present.withManagers(addresses)));
     incarnation = Long.toHexString(chance.nextLong());
-    client = own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
-    calls = own(new LeaderCalls(client, known, agentLoop, chance));
-    renewal = own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
+    client = resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
+    calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
+    renewal =
+        resources.own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
     RemoteManagers remote = new RemoteManagers(client, known, chance, this::hear);
     runtime = newRuntime();
     if (network != null) {
@@ -155,7 +156,7 @@ public final class MemberNode implements AutoCloseable {
             ? HostDataPlane.of(settings, own, memory.managers(), state, this::managerNetwork)
             : null;
     if (machine != null) {
-      own(machine);
+      resources.own(machine);
     }
     agent =
         new Agent(
@@ -171,13 +172,18 @@ public final class MemberNode implements AutoCloseable {
             time.newChance(),
             new Ways(remote),
             names());
-    OwnTasks tasks = own(new OwnTasks(agent.node(), address, time));
+    OwnTasks tasks = resources.own(new OwnTasks(agent.node(), address, time));
     agent.tell(tasks);
-    OwnPlane plane = new OwnPlane(settings.hostname(), network, state::view);
+    NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
+    if (network != null) {
+      plane.add(settings.hostname(), network);
+    }
+    WorkerBackend local =
+        new WorkerBackend(tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime));
     worker =
-        own(
+        resources.own(
             new WorkerPart(
-                this::engineOptions, tasks, agent, runtime, plane, watchLoop, agentLoop, calls));
+                () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
   }
 
   /** The runtime may not be fit for this machine: what is open by then is closed again. */
@@ -190,7 +196,7 @@ public final class MemberNode implements AutoCloseable {
               settings.time(),
               agentLoop);
     } catch (RuntimeException unfit) {
-      resources.forEach(Closeables::quietly);
+      resources.close();
       throw unfit;
     }
   }
@@ -210,11 +216,6 @@ public final class MemberNode implements AutoCloseable {
     }
     String named = settings.dataAddress();
     return named != null ? named : Advertised.address(settings, 0).host();
-  }
-
-  private <T extends AutoCloseable> T own(T resource) {
-    resources.push(resource);
-    return resource;
   }
 
   /** Names are known where the state is: a worker asks the leader. */
@@ -255,15 +256,10 @@ public final class MemberNode implements AutoCloseable {
     }
     manager = part;
     Forwarder forwarder = part.forwarder(calls, new LeaderStreams(client, part::leader), client);
-    host =
-        new ProcessHost(
-            engineOptions(),
-            part.id(),
-            part.manager(),
-            watchLoop,
-            runtime,
-            forwarder,
-            part.network());
+    ManagerBackend backend =
+        new ManagerBackend(
+            part.id(), part.manager(), runtime, forwarder, new Waiting(settings.time()));
+    host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
     followOnceCaughtUp(part, forwarder);
     return part;
   }
@@ -431,7 +427,7 @@ public final class MemberNode implements AutoCloseable {
   public Host host() {
     Host present = host;
     if (present == null) {
-      throw WorkerHost.noManager();
+      throw WorkerBackend.noManager();
     }
     return present;
   }
@@ -600,9 +596,7 @@ public final class MemberNode implements AutoCloseable {
     closed = true;
     endTasks(limit);
     stopManaging();
-    while (!resources.isEmpty()) {
-      Closeables.quietly(resources.pop());
-    }
+    resources.close();
   }
 
   /** To the manager of this process if it leads, else over the network. */

@@ -1,13 +1,9 @@
 package io.swarm4j.node.internal;
 
 import io.grpc.MethodDescriptor;
-import io.swarm4j.agent.Agent;
-import io.swarm4j.agent.Runtime;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.assembly.WorkerHost;
-import io.swarm4j.internal.network.OwnPlane;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
@@ -27,12 +23,7 @@ public final class WorkerPart implements AutoCloseable {
   private static final Duration TELL_LIMIT = Duration.ofSeconds(60);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
-  private final Supplier<EngineOptions> options;
-  private final OwnTasks tasks;
-  private final Agent agent;
-  private final Runtime runtime;
-  private final OwnPlane plane;
-  private final Loop watchLoop;
+  private final Supplier<Host> facade;
   private final Loop loop;
   private final LeaderCalls calls;
   private @Nullable Host host;
@@ -41,25 +32,11 @@ public final class WorkerPart implements AutoCloseable {
   /**
    * Does nothing by itself.
    *
-   * @param options of the facade
-   * @param watchLoop where its watchers are called
+   * @param facade makes the host of the facade when it is first needed
    * @param loop for what is tried again
    */
-  WorkerPart(
-      Supplier<EngineOptions> options,
-      OwnTasks tasks,
-      Agent agent,
-      Runtime runtime,
-      OwnPlane plane,
-      Loop watchLoop,
-      Loop loop,
-      LeaderCalls calls) {
-    this.options = options;
-    this.tasks = tasks;
-    this.agent = agent;
-    this.runtime = runtime;
-    this.plane = plane;
-    this.watchLoop = watchLoop;
+  WorkerPart(Supplier<Host> facade, Loop loop, LeaderCalls calls) {
+    this.facade = facade;
     this.loop = loop;
     this.calls = calls;
   }
@@ -70,9 +47,7 @@ public final class WorkerPart implements AutoCloseable {
       throw new UnavailableException("this node is closed");
     }
     if (host == null) {
-      host =
-          new WorkerHost(
-              options.get(), tasks.state(), agent.ownStreams(), runtime, plane, watchLoop);
+      host = facade.get();
     }
     return host;
   }

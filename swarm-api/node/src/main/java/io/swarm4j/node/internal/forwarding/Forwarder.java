@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.forwarding;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.internal.assembly.ManagerBackend;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * an old state refuses is run again, unless the log shows by its number that it was carried out. A
  * manager that comes to lead meanwhile runs by itself what it has not heard of.
  */
-public final class Forwarder implements ProcessHost.Elsewhere {
+public final class Forwarder implements ManagerBackend.Elsewhere {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** How often to look whether the copy has caught up. */

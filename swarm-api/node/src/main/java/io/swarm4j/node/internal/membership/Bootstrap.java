@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
@@ -86,7 +87,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
   }
 
   /** Writes the swarm's first state; returns what the node is to remember. Blocks. */
-  public Memory writeFirstState(ManagerPart part, ProcessHost host, Availability availability) {
+  public Memory writeFirstState(ManagerPart part, Host host, Availability availability) {
     host.join(part.leads());
     NodeIdentity identity = credentials.identity();
     AddressPlan plan = part.network().plan();
@@ -97,7 +98,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     host.join(
         host.submit(
             tx -> {
-              plan.bootstrap(tx, part.manager().control().ids(), host.locked(cluster));
+              plan.bootstrap(tx, part.manager().control().ids(), ClusterApi.locked(cluster, true));
               Node first = firstNode(identity.node(), settings, address, part.whereabouts());
               return tx.put(first.withSpec(first.spec().withAvailability(availability)));
             }));

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.dispatcher.Orphans;
-import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
@@ -118,7 +118,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
    * Once the node leads: makes it the only manager that the state knows. The others are removed, so
    * that none of them is let in again with the certificate that it has.
    */
-  public static void takeOver(ManagerPart part, ProcessHost host, NodeSettings settings) {
+  public static void takeOver(ManagerPart part, Host host, NodeSettings settings) {
     host.join(part.leads());
     NodeId self = part.id();
     host.join(

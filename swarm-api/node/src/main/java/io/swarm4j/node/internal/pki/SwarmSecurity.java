@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.pki;
 
-import io.swarm4j.internal.assembly.ProcessHost;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Check;
@@ -24,7 +25,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What the state holds of tokens, the root certificate and the unlock key. Blocks on changes. */
-public record SwarmSecurity(ProcessHost host, Time time) {
+public record SwarmSecurity(Host host, Time time) {
 
   private Cluster change(UnaryOperator<Cluster> change) {
     return host.join(host.submit(tx -> tx.put(change.apply(tx.cluster()))));
@@ -125,15 +126,16 @@ public record SwarmSecurity(ProcessHost host, Time time) {
       changes.add(changing(authority(root)));
     }
     host.join(
-        host.updateCluster(
-            version,
-            spec,
-            cluster -> {
-              Cluster changed = cluster;
-              for (UnaryOperator<Cluster> change : changes) {
-                changed = change.apply(changed);
-              }
-              return changed;
-            }));
+        new ClusterApi(host)
+            .update(
+                version,
+                spec,
+                cluster -> {
+                  Cluster changed = cluster;
+                  for (UnaryOperator<Cluster> change : changes) {
+                    changed = change.apply(changed);
+                  }
+                  return changed;
+                }));
   }
 }

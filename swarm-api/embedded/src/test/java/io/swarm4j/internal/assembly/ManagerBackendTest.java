@@ -6,7 +6,6 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.store.Actor;
@@ -22,23 +21,16 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Where the requests go that a leader is asked for. */
-class ProcessHostTest {
+class ManagerBackendTest {
   private final SimulatedSwarm sim = SimulatedSwarm.builder().managers(3).start();
   private final Manager leader = sim.cluster().leader();
   private final List<String> forwardedFor = new ArrayList<>();
-  private final ProcessHost host =
-      new ProcessHost(
-          EngineOptions.named("m", sim.cluster().time()).build(),
-          null,
-          leader,
-          leader.loop(),
-          null,
-          new NextLeader(),
-          null);
+  private final ManagerBackend host =
+      new ManagerBackend(null, leader, null, new NextLeader(), null);
 
   @AfterEach
   void close() {
-    host.close();
+
     sim.close();
   }
 
@@ -70,7 +62,7 @@ class ProcessHostTest {
         .withCauseInstanceOf(ConflictException.class);
   }
 
-  private final class NextLeader implements ProcessHost.Elsewhere {
+  private final class NextLeader implements ManagerBackend.Elsewhere {
     @Override
     public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
       forwardedFor.add(Actor.current());

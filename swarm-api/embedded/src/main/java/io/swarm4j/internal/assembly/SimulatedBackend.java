@@ -1,9 +1,14 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.NodeOptions;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
@@ -16,37 +21,38 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A simulated swarm for the facade to stand on. For the thread that owns the swarm. */
-public final class SimulatedHost extends Host {
+/** The facade's access to a simulated swarm. For the thread that owns the swarm. */
+public final class SimulatedBackend implements StateAccess, NodeAccess {
   private final SimulatedCluster cluster;
   private final Loop watchLoop;
   private final FailoverWatches watches = new FailoverWatches();
 
   /** Takes over a swarm that runs. */
-  public SimulatedHost(SimulatedCluster cluster) {
-    super(
+  public static Host host(SimulatedCluster cluster) {
+    SimulatedBackend backend = new SimulatedBackend(cluster);
+    EngineOptions options =
         EngineOptions.named("simulated", cluster.time())
             .startTimeout(Duration.ofMinutes(1))
-            .build());
+            .build();
+    return new Host(options, backend.watchLoop, backend, backend, NetworkAccess.NONE);
+  }
+
+  private SimulatedBackend(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.watchLoop = cluster.time().newLoop("watchers");
-    cluster.onLeader(() -> watches.follow(leader().store().feed()));
+    cluster.onLeader(() -> watches.follow(feed()));
   }
 
   @Override
-  public Manager leader() {
+  public Manager manager() {
     return cluster.anyManager();
-  }
-
-  @Override
-  public Loop watchLoop() {
-    return watchLoop;
   }
 
   @Override
@@ -65,13 +71,14 @@ public final class SimulatedHost extends Host {
   }
 
   @Override
-  public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    return watches.add(leader().store().feed(), after, filter, watchLoop, listener);
+  public AutoCloseable watch(
+      long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
+    return watches.add(feed(), after, filter, executor, listener);
   }
 
   @Override
   public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
-    return watches.add(leader().store().feed(), after, change -> true, executor, listener);
+    return watches.add(feed(), after, change -> true, executor, listener);
   }
 
   @Override
@@ -101,8 +108,23 @@ public final class SimulatedHost extends Host {
   }
 
   @Override
-  public void close(Duration limit) {
-    endWaits();
+  public boolean areProcesses() {
+    return false;
+  }
+
+  @Override
+  public NodeStreams streams() {
+    return manager().dispatcher().streams();
+  }
+
+  @Override
+  public Map<NodeId, Runtime> runtimes() {
+    return Map.of();
+  }
+
+  @Override
+  public void close(Host facade, Duration limit) {
+    facade.watches().close();
     cluster.close();
     watchLoop.close();
   }

@@ -1,0 +1,34 @@
+package io.swarm4j.internal;
+
+import java.util.Deque;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Closes resources in reverse order of their creation; a failure is logged, not thrown. */
+public final class Closeables implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Closeables.class);
+
+  private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
+
+  /** Has {@code resource} closed before all that were added earlier. */
+  public <T extends AutoCloseable> T own(T resource) {
+    resources.push(resource);
+    return resource;
+  }
+
+  @Override
+  public void close() {
+    for (AutoCloseable next = resources.poll(); next != null; next = resources.poll()) {
+      quietly(next);
+    }
+  }
+
+  public static void quietly(AutoCloseable resource) {
+    try {
+      resource.close();
+    } catch (Exception failed) {
+      LOG.warn("{} could not be closed in good order", resource, failed);
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.store.FeatureGate;
+import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.time.Chance;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** Implements the changes of the swarm's own settings. */
+public record ClusterApi(Host host) {
+  /** Replaces the swarm's settings, if they are still at the given version. */
+  public CompletionStage<Cluster> update(long version, ClusterSpec spec) {
+    return update(version, spec, UnaryOperator.identity());
+  }
+
+  /** The same together with another change of the swarm: both, or neither. */
+  public CompletionStage<Cluster> update(
+      long version, ClusterSpec spec, UnaryOperator<Cluster> change) {
+    return host.submit(
+        tx -> {
+          Cluster present = tx.cluster();
+          if (present.meta().version() != version) {
+            throw ConflictException.outOfSequence(
+                "cluster", present.spec().name(), version, present.meta().version());
+          }
+          Check.of("ClusterSpec")
+              .that(
+                  spec.dataPathPort() == present.spec().dataPathPort(),
+                  "dataPathPort",
+                  spec.effectiveDataPathPort(),
+                  present.spec().effectiveDataPathPort() + ", with which the swarm began")
+              .orThrow();
+          Cluster next =
+              change.apply(
+                  spec.equals(present.spec())
+                      ? present
+                      : locked(present.withSpec(spec), host.nodes().areProcesses()));
+          return next.equals(present) ? present : tx.put(next);
+        });
+  }
+
+  /** Raises the swarm's feature level to that of this version, once all nodes know it. */
+  public CompletionStage<Cluster> finishUpgrade() {
+    return host.submit(
+        tx -> {
+          FeatureGate.finishUpgrade(tx);
+          return tx.cluster();
+        });
+  }
+
+  /**
+   * The same with an unlock key if its spec asks for one, and only then.
+   *
+   * @throws ConflictException if it asks for one and the managers are not processes
+   */
+  public static Cluster locked(Cluster cluster, boolean processes) {
+    boolean wanted = cluster.spec().autoLock();
+    if (wanted && !processes) {
+      throw new ConflictException(
+          "autoLock is for managers that are processes of their own: those of an embedded swarm"
+              + " start and end with their program");
+    }
+    return wanted == (cluster.unlockKey() != null)
+        ? cluster
+        : cluster.withUnlockKey(wanted ? UnlockKey.create(Chance.secure()).payload() : null);
+  }
+}

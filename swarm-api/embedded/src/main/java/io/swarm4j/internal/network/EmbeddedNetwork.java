@@ -1,0 +1,161 @@
+package io.swarm4j.internal.network;
+
+import io.swarm4j.NodeNetwork;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.network.allocator.AllocatorOptions;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.ServedNames;
+import io.swarm4j.network.dataplane.SharedNames;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Store;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The addresses and the data plane of an embedded swarm: one plane in user space for all nodes, or
+ * those that come with their runtimes. Thread-safe once it is started.
+ */
+public final class EmbeddedNetwork extends UserSpaceNetwork {
+  private final EngineOptions options;
+  private final Supplier<View> views;
+  private final Discovery discovery;
+  private final NodeNetworks nodeNetworks;
+  private volatile NetworkSurroundings surroundings;
+  private volatile AddressPlan addresses = AddressPlan.none();
+  private volatile @Nullable UserSpacePlane plane;
+
+  /** Carries nothing before {@link #start}. Blocks while the routes of hosts are read. */
+  public EmbeddedNetwork(EngineOptions options, Loop loop, Supplier<View> views) {
+    super(options.name());
+    this.options = options;
+    this.views = views;
+    this.discovery = new Discovery(views, this::isHeld);
+    this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
+    this.surroundings = NodeNetworks.around(ofFirstNodes(options));
+  }
+
+  /** The data planes that the runtimes of a swarm's first nodes bring. */
+  public static List<NodeNetwork> ofFirstNodes(EngineOptions options) {
+    return options.nodes().stream().flatMap(node -> Stream.ofNullable(of(options, node))).toList();
+  }
+
+  private static @Nullable NodeNetwork of(EngineOptions options, NodeOptions node) {
+    RuntimeFactory runtime = options.runtimeFor(node);
+    return runtime == null ? null : runtime.network();
+  }
+
+  /** What the allocator of a swarm has to know. Blocks while the routes of hosts are read. */
+  public static AllocatorOptions allocation(EngineOptions options) {
+    List<NodeNetwork> planes = ofFirstNodes(options);
+    return AllocatorOptions.DEFAULT
+        .withAddressForEveryTask(options.network() && planes.isEmpty())
+        .withAddressForEveryNode(!planes.isEmpty())
+        .withForeignRoutes(NodeNetworks.around(planes).foreignRoutes());
+  }
+
+  @Override
+  public AllocatorOptions allocation() {
+    return allocation(options);
+  }
+
+  /** Uses some addresses, and carries their traffic if they are this process's own. */
+  public void start(AddressPlan plan, Store store) {
+    addresses = plan;
+    if (plan.isLeased()) {
+      surroundings = surroundings.withCarried(plan.overlays());
+      plane =
+          UserSpacePlane.following(
+              store,
+              name,
+              options.time(),
+              new MachineAddresses(options.localhost(), this::isHeld, plan.ports()),
+              discovery);
+    }
+  }
+
+  /** Adds the data plane that a node's runtime brings, and returns it; null if it brings none. */
+  public @Nullable NodeNetwork add(NodeOptions node) {
+    NodeNetwork network = of(options, node);
+    if (network != null) {
+      nodeNetworks.add(node.name(), network);
+    }
+    return network;
+  }
+
+  @Override
+  public AddressPlan plan() {
+    return addresses;
+  }
+
+  @Override
+  @Nullable UserSpacePlane carrying() {
+    return plane;
+  }
+
+  @Override
+  NetworkAccess otherwise() {
+    return nodeNetworks;
+  }
+
+  /** Waits no longer for the data plane of a node. */
+  public void forget(NodeOptions node) {
+    nodeNetworks.forget(node.name());
+  }
+
+  @Override
+  public NetworkSurroundings surroundings(State state) {
+    return surroundings;
+  }
+
+  @Override
+  public Map<NetworkId, InetSocketAddress> nameServers() {
+    UserSpacePlane open = plane;
+    return open == null ? Map.of() : open.nameServers();
+  }
+
+  /**
+   * Whether an address leads to a task of this swarm. Without a data plane it leads nowhere, or to
+   * another program; in virtual time it is never called.
+   */
+  private boolean isHeld(Ip address) {
+    return addresses.holds(address)
+        || !nodeNetworks.isEmpty()
+        || !(options.time() instanceof RealTime);
+  }
+
+  /** What tasks find by name, and the servers for those that are programs of their own. */
+  public NameResolver names() {
+    PortMap ports = addresses.ports();
+    if (ports != null) {
+      return new SharedNames(discovery, ports);
+    }
+    return plane == null ? discovery : new ServedNames(discovery, views, this::isHeld);
+  }
+
+  @Override
+  public void close() {
+    UserSpacePlane open = plane;
+    if (open != null) {
+      open.close();
+    }
+  }
+}

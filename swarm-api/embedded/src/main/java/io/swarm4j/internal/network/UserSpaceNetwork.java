@@ -1,0 +1,68 @@
+package io.swarm4j.internal.network;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.PortProblem;
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.model.Task;
+import io.swarm4j.network.dataplane.TrafficCounts;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** A data plane in user space that this process may or may not run at the moment. Thread-safe. */
+public abstract class UserSpaceNetwork implements ManagerNetwork {
+  final String name;
+
+  UserSpaceNetwork(String name) {
+    this.name = name;
+  }
+
+  /** The plane that this process runs; null if it runs none. */
+  abstract @Nullable UserSpacePlane carrying();
+
+  /** What answers while this process runs none. */
+  abstract NetworkAccess otherwise();
+
+  @Override
+  public CompletionStage<@Nullable Void> inForce(long revision) {
+    UserSpacePlane plane = carrying();
+    return plane == null ? otherwise().inForce(revision) : plane.inForce(revision);
+  }
+
+  @Override
+  public CompletionStage<Void> withdrawn(Task task, long revision) {
+    UserSpacePlane plane = carrying();
+    return (plane == null ? otherwise() : plane).withdrawn(task, revision);
+  }
+
+  @Override
+  public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    UserSpacePlane plane = carrying();
+    return plane == null
+        ? otherwise().diagnose(repair)
+        : plane
+            .inspect(repair)
+            .thenApply(
+                seen ->
+                    List.of(
+                        new Diagnosis(
+                            name, seen.intended(), seen.applied(), seen.differences(), "")));
+  }
+
+  @Override
+  public TrafficCounts traffic() {
+    UserSpacePlane plane = carrying();
+    return plane == null ? TrafficCounts.NONE : plane.counts();
+  }
+
+  @Override
+  public List<PortProblem> portProblems() {
+    UserSpacePlane plane = carrying();
+    return plane == null
+        ? otherwise().portProblems()
+        : plane.closedPorts().stream()
+            .map(port -> new PortProblem(port.service(), port.node(), port.address(), port.cause()))
+            .toList();
+  }
+}
