@@ -13,11 +13,6 @@ final class Batch {
 
   private Batch() {}
 
-  /** Learns how entries are written, which the first one would wait for. */
-  static void load() {
-    CODEC.prepare(LogEntry.class);
-  }
-
   static byte[] encode(LogEntry entry) {
     return CODEC.encode(LogEntry.class, entry);
   }

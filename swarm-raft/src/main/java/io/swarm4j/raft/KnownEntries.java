@@ -37,7 +37,7 @@ final class KnownEntries implements ServerInterceptor {
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!LeaderPauses.isForEntries(call)) {
+    if (!AppendCalls.isOne(call)) {
       return next.startCall(call, headers);
     }
     Map<Long, Long> repeated = new ConcurrentHashMap<>();

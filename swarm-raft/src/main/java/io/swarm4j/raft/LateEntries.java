@@ -22,7 +22,7 @@ final class LateEntries implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     ServerCall.Listener<Q> listener = next.startCall(call, headers);
-    if (!LeaderPauses.isForEntries(call)) {
+    if (!AppendCalls.isOne(call)) {
       return listener;
     }
     return new SimpleForwardingServerCallListener<>(listener) {

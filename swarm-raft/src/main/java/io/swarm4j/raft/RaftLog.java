@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  * on disk, encrypted.
  *
  * <p>Managers are added and removed one at a time, while the group works. All methods may be called
- * from any thread; none but {@link #open} and {@link #close} waits.
+ * from any thread; none but {@link #open} and {@link #close} waits. Closing takes up to a second,
+ * in which Ratis's log writer ends.
  */
 public final class RaftLog implements ReplicatedLog {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
@@ -105,26 +106,29 @@ public final class RaftLog implements ReplicatedLog {
             });
   }
 
-  /** Loads the classes that a member needs; the first one of a JVM starts sooner after that. */
-  public static void load() {
-    loadLibraries();
-    RatisClasses.load();
-  }
-
-  /** The part of {@link #load} that is worth doing beside a start that is under way. */
-  public static void loadLibraries() {
-    RatisClasses.loadTransport();
-    RatisClasses.loadStorage();
-    Batch.load();
-  }
+  /**
+   * Does nothing.
+   *
+   * @deprecated {@link #open} loads what it needs
+   */
+  @Deprecated(since = "0.3.0")
+  public static void load() {}
 
   /**
-   * Loads the classes that a leader needs; the first election that a member of this JVM wins ends
-   * sooner after that. Blocks for a moment.
+   * Does nothing.
+   *
+   * @deprecated {@link #open} loads what it needs
    */
-  public static void loadToLead(Time time) {
-    RatisClasses.loadToLead(time);
-  }
+  @Deprecated(since = "0.3.0")
+  public static void loadLibraries() {}
+
+  /**
+   * Does nothing.
+   *
+   * @deprecated a member loads what a leader needs when it is elected
+   */
+  @Deprecated(since = "0.3.0")
+  public static void loadToLead(Time time) {}
 
   /**
    * Starts this member: reads what is on disk and takes part. Does not wait for a leader.

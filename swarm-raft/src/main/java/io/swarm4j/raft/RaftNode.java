@@ -19,7 +19,6 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SetConfigurationRequest;
@@ -95,7 +94,6 @@ final class RaftNode implements AutoCloseable {
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
-    LeaderPauses pauses = new LeaderPauses(options.timing().electionAfter(), watch::broken);
     KnownEntries known = new KnownEntries();
     try {
       RaftServer built =
@@ -108,7 +106,7 @@ final class RaftNode implements AutoCloseable {
                     return stateMachine;
                   })
               .setProperties(properties)
-              .setParameters(RatisSettings.parameters(options, pauses, known, late))
+              .setParameters(RatisSettings.parameters(options, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
@@ -125,8 +123,6 @@ final class RaftNode implements AutoCloseable {
         RatisFollower follower = new RatisFollower(built, group, own, tcp.addresses());
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
         closeFirst(watch::close);
-        pauses.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-pauses"));
-        closeFirst(pauses::close);
       }
     } catch (IOException | RuntimeException failed) {
       close();
@@ -366,10 +362,7 @@ final class RaftNode implements AutoCloseable {
     RaftServer open = server;
     server = null;
     if (open != null) {
-      IdleWriter.awake(
-          RaftGroupMemberId.valueOf(RaftPeerId.valueOf(options.id()), group),
-          options.time().newThreads("swarm-raft-" + options.id() + "-closing"),
-          () -> close(open));
+      close(open);
     }
     companions.run();
     companions = () -> {};

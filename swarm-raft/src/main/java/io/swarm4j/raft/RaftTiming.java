@@ -6,27 +6,27 @@ import java.time.Duration;
 /**
  * When managers hold elections.
  *
- * @param electionAfter how long a follower hears nothing of the leader before it stands for
- *     election, at least. Ratis looks only when a random time has passed: one to three times that,
- *     or up to 1.5 s between processes. So it may take twice as long, and two followers seldom
- *     stand at the same moment. The leader sends a heartbeat after half of it
+ * @param electionAfter the election timeout: how long a follower hears nothing of the leader before
+ *     it stands for election, at least. Each follower draws its timeout between this and twice
+ *     this, and Ratis checks it once per timeout, so a silent leader is replaced after about twice
+ *     this. The leader sends a heartbeat after half of it. A leader whose process ends is replaced
+ *     at once
  * @param firstElectionAfter the same right after the start, when no leader is known yet
  */
 public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
 
-  private static final int SPREAD = 3;
   private static final Duration SHORTEST = Duration.ofMillis(10);
 
-  /** For managers on machines of their own: a lost leader is replaced in about 0.6 s. */
+  /** For managers on machines of their own: an election timeout of 1 s, as in etcd. */
   public static final RaftTiming LAN =
-      new RaftTiming(Duration.ofMillis(200), Duration.ofMillis(150));
+      new RaftTiming(Duration.ofSeconds(1), Duration.ofMillis(150));
 
   /** For a manager that has no others yet, and therefore none to wait for. */
   public static final RaftTiming ALONE = new RaftTiming(LAN.electionAfter, SHORTEST);
 
-  /** For managers in one JVM: a lost leader is replaced in about half a second. */
+  /** For managers in one JVM, which start together and so can hold their first election sooner. */
   public static final RaftTiming IN_PROCESS =
-      new RaftTiming(Duration.ofMillis(150), Duration.ofMillis(50));
+      new RaftTiming(LAN.electionAfter, Duration.ofMillis(50));
 
   public RaftTiming {
     Check.of("RaftTiming")
@@ -43,13 +43,11 @@ public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
         .orThrow();
   }
 
-  /** After which random time a follower looks whether the leader is still there, at most. */
-  Duration longestLook() {
-    return electionAfter.multipliedBy(SPREAD);
-  }
-
-  /** How long a follower hears nothing of the leader before it stands for election, at most. */
+  /**
+   * The longest election timeout that a follower draws. A member that is silent for longer counts
+   * as unreachable, and a leader that hears no majority for that long steps down.
+   */
   Duration longestSilence() {
-    return longestLook().multipliedBy(2);
+    return electionAfter.multipliedBy(2);
   }
 }

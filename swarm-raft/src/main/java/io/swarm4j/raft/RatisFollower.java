@@ -1,10 +1,8 @@
 package io.swarm4j.raft;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A member of a Ratis group, as long as it follows. */
 record RatisFollower(RaftServer server, RaftGroupId group, Division division, AddressBook addresses)
-    implements LeaderWatch.Follower, LeaderPauses.Follower {
+    implements LeaderWatch.Follower {
 
   @Override
   public Optional<LeaderWatch.Leader> leader() {
@@ -47,28 +45,6 @@ record RatisFollower(RaftServer server, RaftGroupId group, Division division, Ad
     return division.ratis().getRaftConf().getCurrentPeers().stream()
         .map(RaftPeer::getId)
         .filter(peer -> !peer.equals(server.getId()) && !peer.toString().equals(leader));
-  }
-
-  @Override
-  public boolean wouldBeElected() {
-    TermIndex last = division.ratis().getRaftLog().getLastEntryTermIndex();
-    if (last == null) {
-      return false;
-    }
-    long votes = 1 + others().filter(peer -> votesFor(peer, last)).count();
-    return votes * 2 > division.ratis().getRaftConf().getCurrentPeers().size();
-  }
-
-  private boolean votesFor(RaftPeerId peer, TermIndex last) {
-    try {
-      return server
-          .getServerRpc()
-          .requestVote(question(peer, last.toProto()))
-          .getServerReply()
-          .getSuccess();
-    } catch (IOException | RuntimeException unreachable) {
-      return false;
-    }
   }
 
   private boolean goesBefore(RaftPeerId peer, @Nullable TermIndex last) {
@@ -114,24 +90,6 @@ record RatisFollower(RaftServer server, RaftGroupId group, Division division, Ad
         StartLeaderElectionRequestProto.newBuilder()
             .setServerRequest(requestOf(leader))
             .setLeaderLastEntry(last.toProto())
-            .build());
-  }
-
-  @Override
-  public Optional<InetSocketAddress> addressOf(String member) {
-    return addresses.find(member);
-  }
-
-  /** By a heartbeat in its name, which confirms no entry and is answered to nobody. */
-  @Override
-  public void trust(String leader, long term) throws IOException {
-    if (!division.ratis().getInfo().isAlive()) {
-      return; // one that is ending logs each call as an error
-    }
-    server.appendEntries(
-        AppendEntriesRequestProto.newBuilder()
-            .setServerRequest(requestOf(leader))
-            .setLeaderTerm(term)
             .build());
   }
 

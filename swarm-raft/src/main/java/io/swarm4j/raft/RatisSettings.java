@@ -36,7 +36,7 @@ final class RatisSettings {
    * Pauses between tries to reach a follower, and their number: one that is back is found soon,
    * lest the loss of another manager in the meantime costs the majority.
    */
-  static final String FOLLOWER_RETRY = "1ms,10, 200ms,1000000000";
+  private static final String FOLLOWER_RETRY = "1ms,10, 200ms,1000000000";
 
   /**
    * How long a leader may stand still without giving up the lead by itself: to lead on is safe as
@@ -50,15 +50,12 @@ final class RatisSettings {
    */
   private static final Duration LONGEST_SILENCE_OF_A_NEWCOMER = Duration.ofSeconds(5);
 
-  /** How long the others wait for a leader that stands still. */
-  private static final Duration LONGEST_PAUSE = LeaderPauses.LONGEST;
-
   private RatisSettings() {}
 
   static RaftProperties properties(RaftOptions options) {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(properties, List.of(options.directory().toFile()));
-    elections(properties, options.timing(), options.transport());
+    elections(properties, options.timing());
     log(properties, options.snapshotAfter());
     memory(properties);
     reads(properties);
@@ -70,15 +67,11 @@ final class RatisSettings {
     return properties;
   }
 
-  private static void elections(
-      RaftProperties properties, RaftTiming timing, RaftTransport transport) {
+  private static void elections(RaftProperties properties, RaftTiming timing) {
     Duration least = timing.electionAfter();
     Duration first = timing.firstElectionAfter();
     RaftServerConfigKeys.Rpc.setTimeoutMin(properties, of(least));
-    // A leader gives up after that time without an answer, be it only since it stood still.
-    Duration most = timing.longestLook();
-    boolean mayPause = transport instanceof RaftTransport.Tcp && most.compareTo(LONGEST_PAUSE) < 0;
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(mayPause ? LONGEST_PAUSE : most));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(timing.longestSilence()));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, of(first));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(LONGEST_SILENCE_OF_A_NEWCOMER));
@@ -139,7 +132,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
   }
 
-  static void tcp(RaftProperties properties, InetSocketAddress bind) {
+  private static void tcp(RaftProperties properties, InetSocketAddress bind) {
     RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
     GrpcConfigKeys.Server.setHost(properties, bind.getHostString());
     GrpcConfigKeys.Server.setPort(properties, bind.getPort());

@@ -17,7 +17,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
@@ -85,8 +87,21 @@ final class Seeding {
       Thread.currentThread().interrupt();
       throw new UnavailableException("interrupted while a group was made", stop);
     } finally {
-      logs.forEach(RaftLog::close);
+      closeTogether(logs, time);
     }
+  }
+
+  /** Each takes up to a second. */
+  private static void closeTogether(List<RaftLog> logs, Time time) {
+    ThreadFactory threads = time.newThreads("swarm-raft-seeding");
+    CompletableFuture.allOf(
+            logs.stream()
+                .map(
+                    log ->
+                        CompletableFuture.runAsync(
+                            log::close, work -> threads.newThread(work).start()))
+                .toArray(CompletableFuture[]::new))
+        .join();
   }
 
   /** Has begun when it has applied the first entry. */

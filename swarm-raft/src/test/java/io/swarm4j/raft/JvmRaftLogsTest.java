@@ -33,7 +33,7 @@ class JvmRaftLogsTest {
 
   @AfterEach
   void stop() {
-    managers.forEach(TestManager::close);
+    TestGroup.closeTogether(managers);
   }
 
   @Test

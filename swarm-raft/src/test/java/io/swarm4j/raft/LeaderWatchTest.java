@@ -23,22 +23,16 @@ class LeaderWatchTest {
   private ServerSocket port;
   private LeaderWatch.Leader leader;
   private int rank;
-  private boolean missedByOthers;
 
   @BeforeEach
   void follow() throws IOException {
-    port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     leader = new LeaderWatch.Leader("a", new InetSocketAddress("127.0.0.1", port.getLocalPort()));
     LeaderWatch.Follower follower =
         new LeaderWatch.Follower() {
           @Override
           public Optional<LeaderWatch.Leader> leader() {
             return Optional.ofNullable(leader);
-          }
-
-          @Override
-          public boolean wouldBeElected() {
-            return missedByOthers;
           }
 
           @Override
@@ -78,10 +72,12 @@ class LeaderWatchTest {
   }
 
   @Test
-  void aLeaderThatTheOthersMissTooIsReplaced() {
-    missedByOthers = true;
+  void aPortThatClosesAfterTheConnectionsIsNoticedToo() throws IOException {
     watch.broken();
-    time.settle();
+    watch.broken();
+    time.advance(Duration.ofMillis(50));
+    port.close();
+    time.advance(Duration.ofMillis(100));
 
     assertThat(stoodAgainst).containsExactly("a");
   }

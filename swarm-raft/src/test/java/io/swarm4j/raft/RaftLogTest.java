@@ -63,9 +63,7 @@ class RaftLogTest {
   void whatWasCommittedIsThereAfterARestart() throws Exception {
     group.found("a", "b", "c");
     group.awaitLeader().writeAndAwait("web");
-    for (TestManager manager : group.all()) {
-      group.stop(manager.id());
-    }
+    group.stopAll();
 
     for (String id : new String[] {"a", "b", "c"}) {
       group.restart(id);

@@ -54,7 +54,7 @@ class RecoveryTest {
   }
 
   private void stopAll() {
-    group.all().forEach(manager -> group.stop(manager.id()));
+    group.stopAll();
   }
 
   private KeyVault keysOf(String id) {

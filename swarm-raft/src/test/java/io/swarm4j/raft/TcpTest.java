@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ class TcpTest {
 
   @BeforeEach
   void makeGroup() {
-    group = new TestGroup(directory);
+    group = new TestGroup(directory).timing(RaftTiming.LAN);
   }
 
   @AfterEach
@@ -50,10 +51,7 @@ class TcpTest {
     AddressBook book = books.computeIfAbsent(id, first -> new AddressBook());
     books.values().forEach(each -> each.put(id, address));
     books.values().forEach(each -> each.all().forEach(book::put));
-    return group
-        .options(id, founders)
-        .withTiming(RaftTiming.LAN)
-        .withTransport(new RaftTransport.Tcp(address, book, null));
+    return group.options(id, founders).withTransport(new RaftTransport.Tcp(address, book, null));
   }
 
   private void found(String... ids) throws IOException {
@@ -84,6 +82,22 @@ class TcpTest {
     found("a", "b", "c");
     group.awaitLeader().writeAndAwait("web");
     group.awaitOnAll("web");
+  }
+
+  @Test
+  void aLeaderThatEndsIsReplacedWithoutAnElectionTimeout() throws Exception {
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofMillis(50)));
+    found("a");
+    for (String id : List.of("b", "c")) {
+      group.start(at(freeAddress(), id));
+      add(id);
+    }
+    group.get("a").writeAndAwait("before");
+    group.awaitOnAll("before");
+
+    group.stop("a");
+
+    assertThat(group.awaitLeader().has("before")).isTrue();
   }
 
   @Test

@@ -13,17 +13,22 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /** Managers of one JVM, each with a directory of its own. */
 final class TestGroup implements AutoCloseable {
+  /** Tests wait for elections. */
+  static final RaftTiming QUICK = new RaftTiming(Duration.ofMillis(300), Duration.ofMillis(50));
+
   final TestNetwork network = new TestNetwork();
   final Path directory;
   private final UUID group = UUID.randomUUID();
   private final KeyRing keys = KeyRing.create(Chance.secure());
   private final Map<String, TestManager> managers = new ConcurrentSkipListMap<>();
   private long snapshotAfter = RaftOptions.SNAPSHOT_AFTER;
+  private RaftTiming timing = QUICK;
 
   TestGroup(Path directory) {
     this.directory = directory;
@@ -31,6 +36,11 @@ final class TestGroup implements AutoCloseable {
 
   TestGroup snapshotAfter(long bytes) {
     snapshotAfter = bytes;
+    return this;
+  }
+
+  TestGroup timing(RaftTiming other) {
+    timing = other;
     return this;
   }
 
@@ -42,7 +52,7 @@ final class TestGroup implements AutoCloseable {
         mine,
         List.of(founders),
         new RaftTransport.InJvm(network),
-        RaftTiming.IN_PROCESS,
+        timing,
         KeyVault.isIn(mine) ? KeyVault.open(mine, null) : KeyVault.create(mine, keys),
         this::newestKeys,
         snapshotAfter,
@@ -143,8 +153,21 @@ final class TestGroup implements AutoCloseable {
     return List.copyOf(managers.values());
   }
 
+  void stopAll() {
+    closeTogether(all());
+    managers.clear();
+  }
+
+  /** Each takes up to a second. */
+  static void closeTogether(List<TestManager> managers) {
+    managers.stream()
+        .map(one -> CompletableFuture.runAsync(one::close, work -> new Thread(work).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
   @Override
   public void close() {
-    managers.values().forEach(TestManager::close);
+    stopAll();
   }
 }

@@ -27,7 +27,7 @@ final class FaultRun implements AutoCloseable {
   private static final int MANAGERS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
   private static final long WRITE_PAUSE_MILLIS = 50;
-  private static final int LONGEST_PAUSE_MILLIS = 1000;
+  private static final int LONGEST_PAUSE_MILLIS = 400;
 
   /** The manager whose disk is small enough to be filled. */
   private static final int ON_SMALL_DISK = 3;

@@ -27,7 +27,7 @@ public final class FaultsCommand implements Callable<Integer> {
   @Option(
       names = "--pauses",
       description =
-          "Only stop the leading manager for up to 1 s at a time, which must not cost it the lead")
+          "Only stop the leading manager for up to 0.4 s at a time, which must not cost it the lead")
   private boolean pauses;
 
   @Override

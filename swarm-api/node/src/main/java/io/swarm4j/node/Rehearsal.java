@@ -4,7 +4,6 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.membership.Bootstrap;
 import io.swarm4j.node.internal.pki.NodeTls;
-import io.swarm4j.raft.RaftLog;
 import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -14,8 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Loads what the first entry of this JVM into a swarm needs while nobody waits for it: classes for
- * certificates, TLS and the replicated log take longer than all the rest of {@code swarm init},
- * which clients give up after a few seconds.
+ * certificates and TLS take longer than all the rest of {@code swarm init}, which clients give up
+ * after a few seconds.
  */
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
@@ -49,9 +48,6 @@ final class Rehearsal {
       SslContext server = NodeTls.server(trial::credentials);
       SslContext client = NodeTls.client(trial::credentials, settings.time()).get();
       LOG.debug("ready for a first swarm, with {} and {}", server, client);
-      if (OVER.getCount() > 0) {
-        RaftLog.load(); // last, for its trial server takes seconds to close
-      }
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | LinkageError unfit) {

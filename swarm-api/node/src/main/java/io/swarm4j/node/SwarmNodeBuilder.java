@@ -5,6 +5,7 @@ import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.HostNames;
@@ -15,6 +16,7 @@ import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.membership.Recovery;
 import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.security.CertificateIssuer;
@@ -23,6 +25,7 @@ import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +47,7 @@ public final class SwarmNodeBuilder {
   private @Nullable CertificateIssuer externalAuthority;
   private @Nullable UnlockKey unlockKey;
   private AccessPolicy access = AccessPolicy.OPEN;
+  private Duration electionTimeout = RaftTiming.LAN.electionAfter();
   private Time time = new RealTime();
 
   SwarmNodeBuilder(Path directory) {
@@ -112,6 +116,26 @@ public final class SwarmNodeBuilder {
   /** How tasks are placed while this node leads. */
   public SwarmNodeBuilder placement(PlacementOptions options) {
     placement = options;
+    return this;
+  }
+
+  /**
+   * How long this manager hears nothing of the leader before it stands for election, at least; by
+   * default 1 s. Give all managers the same, well above their longest pause and the round trip
+   * between them. A leader whose process ends is replaced at once, whatever this is.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException unless it is between 100 ms and 1 min
+   */
+  public SwarmNodeBuilder electionTimeout(Duration timeout) {
+    Check.of("SwarmNode")
+        .that(
+            timeout.compareTo(Duration.ofMillis(100)) >= 0
+                && timeout.compareTo(Duration.ofMinutes(1)) <= 0,
+            "electionTimeout",
+            timeout,
+            "between 100ms and 1m")
+        .orThrow();
+    electionTimeout = timeout;
     return this;
   }
 
@@ -200,6 +224,7 @@ public final class SwarmNodeBuilder {
         publishOnLocalhost,
         externalAuthority,
         access,
+        electionTimeout,
         time);
   }
 

@@ -120,6 +120,15 @@ public class NodeCommand implements Callable<Integer> {
               + " that. The node gets tasks again when it is back.")
   private Duration drainLimit = Duration.ZERO;
 
+  @Option(
+      names = "--election-timeout",
+      paramLabel = "MILLISECONDS",
+      converter = Readers.ElectionTimeout.class,
+      description =
+          "How long a manager hears nothing of the leader before it stands for election (default:"
+              + " 1000). Give all managers the same.")
+  private @Nullable Duration electionTimeout;
+
   @Mixin private MonitorOptions monitor = new MonitorOptions();
 
   @Option(
@@ -213,6 +222,9 @@ public class NodeCommand implements Callable<Integer> {
 
   private SwarmNodeBuilder builder(@Nullable SwarmSocket forTasks) {
     SwarmNodeBuilder builder = SwarmNode.builder(data).listen(listen).publishOnLocalhost(true);
+    if (electionTimeout != null) {
+      builder.electionTimeout(electionTimeout);
+    }
     if (name != null) {
       builder.hostname(name);
     }

@@ -70,4 +70,17 @@ final class Readers {
       throw new TypeConversionException(wrong.getMessage());
     }
   }
+
+  /** An election timeout, in milliseconds. */
+  static final class ElectionTimeout implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      int millis = text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 0;
+      if (millis < 100 || millis > 60_000) {
+        throw new TypeConversionException(
+            "expected milliseconds from 100 to 60000, such as 1000, not '" + text + "'");
+      }
+      return Duration.ofMillis(millis);
+    }
+  }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public record NodeSettings(
     boolean publishOnLocalhost,
     @Nullable CertificateIssuer externalAuthority,
     AccessPolicy access,
+    Duration electionTimeout,
     Time time) {
 
   public NodeSettings {
@@ -54,6 +56,7 @@ public record NodeSettings(
         publishOnLocalhost,
         externalAuthority,
         access,
+        electionTimeout,
         time);
   }
 }

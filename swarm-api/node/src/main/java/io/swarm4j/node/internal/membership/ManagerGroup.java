@@ -119,6 +119,7 @@ public final class ManagerGroup {
     addresses.put(id(own), address.unresolved());
     MissingKeys missing = new MissingKeys();
     RaftPeerAuthorizer guests = new RaftPeerAuthorizer();
+    RaftTiming usual = isAlone(own, memory, founders) ? RaftTiming.ALONE : RaftTiming.LAN;
     RaftLog log =
         new RaftLog(
             RaftOptionsBuilder.builder()
@@ -131,7 +132,7 @@ public final class ManagerGroup {
                         new InetSocketAddress(settings.listen().host(), address.port()),
                         addresses,
                         NodeTls.raft(own, settings.time(), guests)))
-                .timing(isAlone(own, memory, founders) ? RaftTiming.ALONE : RaftTiming.LAN)
+                .timing(new RaftTiming(settings.electionTimeout(), usual.firstElectionAfter()))
                 .keys(keys)
                 .missingKeys(missing)
                 .time(settings.time())

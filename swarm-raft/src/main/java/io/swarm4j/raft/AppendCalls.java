@@ -1,0 +1,13 @@
+package io.swarm4j.raft;
+
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+
+/** Recognizes the gRPC stream by which a leader sends entries and heartbeats to a follower. */
+final class AppendCalls {
+
+  private AppendCalls() {}
+
+  static boolean isOne(ServerCall<?, ?> call) {
+    return call.getMethodDescriptor().getFullMethodName().endsWith("/appendEntries");
+  }
+}
