@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;

@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.jvm.JvmServers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.server.RaftServer;
@@ -12,8 +13,24 @@ public class JvmNetwork {
   /** A network that nobody is in. */
   public JvmNetwork() {}
 
-  void join(String id, RaftServer server) {
-    servers.put(id, server);
+  /** The network as the transport uses it. */
+  JvmServers registry() {
+    return new JvmServers() {
+      @Override
+      public void join(String id, RaftServer server) {
+        servers.put(id, server);
+      }
+
+      @Override
+      public void leave(String id, RaftServer server) {
+        JvmNetwork.this.leave(id, server);
+      }
+
+      @Override
+      public @Nullable RaftServer reach(String from, String to) {
+        return JvmNetwork.this.reach(from, to);
+      }
+    };
   }
 
   void leave(String id, RaftServer server) {

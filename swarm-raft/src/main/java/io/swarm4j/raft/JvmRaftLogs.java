@@ -22,24 +22,24 @@ public final class JvmRaftLogs implements ReplicatedLogs {
 
   @Override
   public boolean isIn(Path directory) {
-    Regrouping regrouping = new Regrouping(directory);
-    regrouping.finish();
-    return !regrouping.members().isEmpty();
+    GroupMigration migration = new GroupMigration(directory);
+    migration.finish();
+    return !migration.members().isEmpty();
   }
 
   @Override
   public void begin(Path directory, List<String> managers, View state, Time time) {
-    new Regrouping(directory).begin(managers, state, time);
+    new GroupMigration(directory).begin(managers, state, time);
   }
 
   @Override
   public List<RaftLog> of(Path directory, List<String> managers, Time time) {
-    Regrouping regrouping = new Regrouping(directory);
-    regrouping.finish();
-    Map<String, MemberFile> members = regrouping.members();
-    if (!members.isEmpty() && !areThose(regrouping, members, managers)) {
-      regrouping.begin(managers, regrouping.newestState(members), time);
-      members = regrouping.members();
+    GroupMigration migration = new GroupMigration(directory);
+    migration.finish();
+    Map<String, MemberFile> members = migration.members();
+    if (!members.isEmpty() && !areThose(migration, members, managers)) {
+      migration.begin(managers, migration.newestState(members), time);
+      members = migration.members();
     }
     KeyRing keys = null;
     JvmNetwork network = new JvmNetwork();
@@ -86,11 +86,11 @@ public final class JvmRaftLogs implements ReplicatedLogs {
    * may have been stopped before they began for the first time, and do so now.
    */
   private static boolean areThose(
-      Regrouping regrouping, Map<String, MemberFile> members, List<String> managers) {
+      GroupMigration migration, Map<String, MemberFile> members, List<String> managers) {
     Set<String> wanted = Set.copyOf(managers);
     return wanted.containsAll(members.keySet())
         && managers.stream()
-            .allMatch(manager -> members.containsKey(manager) || regrouping.neverBegan(manager))
+            .allMatch(manager -> members.containsKey(manager) || migration.neverBegan(manager))
         && members.values().stream().map(MemberFile::group).distinct().count() == 1
         && members.values().stream()
             .map(MemberFile::founders)

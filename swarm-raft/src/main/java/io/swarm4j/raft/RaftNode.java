@@ -2,12 +2,25 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.BindCheck;
+import io.swarm4j.raft.internal.ratis.DiskSpace;
+import io.swarm4j.raft.internal.ratis.Division;
+import io.swarm4j.raft.internal.ratis.DuplicateAppendFilter;
+import io.swarm4j.raft.internal.ratis.GroupFolders;
+import io.swarm4j.raft.internal.ratis.HostGuard;
+import io.swarm4j.raft.internal.ratis.LateEntries;
+import io.swarm4j.raft.internal.ratis.LeaderWatch;
+import io.swarm4j.raft.internal.ratis.OpenConnections;
+import io.swarm4j.raft.internal.ratis.PeerConnections;
+import io.swarm4j.raft.internal.ratis.RatisClasses;
+import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -94,7 +107,7 @@ final class RaftNode implements AutoCloseable {
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
-    KnownEntries known = new KnownEntries();
+    DuplicateAppendFilter known = new DuplicateAppendFilter();
     try {
       RaftServer built =
           RaftServer.newBuilder()
@@ -119,8 +132,8 @@ final class RaftNode implements AutoCloseable {
       closeFirst(new DirectoryWatch(options.directory(), looks, stateMachine::logFailed)::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
-        closeFirst(new OpenConnections(new RatisWires(built, group, own), loop)::close);
-        RatisFollower follower = new RatisFollower(built, group, own, tcp.addresses());
+        closeFirst(new OpenConnections(new PeerConnections(built, group, own), loop)::close);
+        RatisFollower follower = new RatisFollower(built, group, own, tcp.addresses()::find);
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
         closeFirst(watch::close);
       }
@@ -322,7 +335,12 @@ final class RaftNode implements AutoCloseable {
   }
 
   List<RaftMember> members() {
-    return division().members(options.timing());
+    Division own = division();
+    String leader = own.leader().orElse("");
+    Set<String> inReach = own.inReach(options.timing().longestSilence().toMillis());
+    return own.members().stream()
+        .map(id -> new RaftMember(id, id.equals(leader), inReach.contains(id)))
+        .toList();
   }
 
   boolean isLeader() {

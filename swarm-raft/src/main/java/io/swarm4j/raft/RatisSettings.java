@@ -1,5 +1,7 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.jvm.JvmRpcType;
+import io.swarm4j.raft.internal.jvm.JvmServers;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -148,19 +150,19 @@ final class RatisSettings {
     RaftTransport transport = options.transport();
     Parameters parameters = new Parameters();
     if (transport instanceof RaftTransport.InJvm inJvm) {
-      parameters.put(JvmRpcType.NETWORK, inJvm.network(), JvmNetwork.class);
+      parameters.put(JvmRpcType.NETWORK, inJvm.network().registry(), JvmServers.class);
       parameters.put(
           JvmRpcType.THREADS,
           options.time().newThreads("swarm-raft-" + options.id()),
           ThreadFactory.class);
     } else if (transport instanceof RaftTransport.Tcp tcp) {
       RaftTls tls = tcp.tls();
-      GrpcServices.Customizer door = (builder, types) -> builder;
+      GrpcServices.Customizer authenticator = (builder, types) -> builder;
       if (tls != null) {
         GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.trust(), true));
-        door = new MemberDoor(tls);
+        authenticator = new PeerAuthenticator(tls);
       }
-      GrpcServices.Customizer outer = door;
+      GrpcServices.Customizer outer = authenticator;
       GrpcConfigKeys.Server.setServicesCustomizer(
           parameters,
           (builder, types) -> {

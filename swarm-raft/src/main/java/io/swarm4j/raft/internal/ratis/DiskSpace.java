@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -6,21 +6,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Whether a disk has room for a manager. Ratis writes an empty file over the record of its votes
- * when the disk is full, and cannot start from that.
+ * Verifies that a disk has room for a manager, and words the error when it has run full.
+ *
+ * <p>Ratis writes an empty file over the record of its votes when the disk is full, and cannot
+ * start from that.
  */
-final class DiskSpace {
+public final class DiskSpace {
   private static final long LEAST = 2 << 20;
 
   private DiskSpace() {}
 
   /** Refuses to start where the first vote might be lost. */
-  static void check(Path directory) {
+  public static void check(Path directory) {
     long free;
     try {
       free = Files.getFileStore(directory).getUsableSpace();
     } catch (IOException unknown) {
-      return; // whoever writes there finds out
+      return; // the first write finds out
     }
     if (free < LEAST) {
       throw new UnavailableException(
@@ -32,7 +34,7 @@ final class DiskSpace {
   }
 
   /** What a manager that could not write says to all who ask it afterwards. */
-  static UnavailableException lost(String manager, Path directory, Throwable cause) {
+  public static UnavailableException lost(String manager, Path directory, Throwable cause) {
     return new UnavailableException(
         String.format(
             "manager %s takes no part in the swarm: it cannot write its log in %s (%s). Free some space,"

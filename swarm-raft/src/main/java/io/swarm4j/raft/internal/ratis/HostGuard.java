@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.lang.Thread.UncaughtExceptionHandler;
 import org.apache.ratis.util.ExitUtils;
@@ -7,9 +7,10 @@ import org.apache.ratis.util.ExitUtils;
  * Keeps Ratis from ending the host's JVM, from taking over its handler of uncaught exceptions, and
  * from filling its log.
  *
- * <p>Ratis does the latter once, when its class is loaded; so it is loaded here, before all else.
+ * <p>Ratis calls {@code System.exit} on fatal errors, and sets the handler when {@link ExitUtils}
+ * is loaded; so it is loaded here, before all else.
  */
-final class HostGuard {
+public final class HostGuard {
 
   static {
     QuietLoggers.set();
@@ -25,7 +26,7 @@ final class HostGuard {
   private HostGuard() {}
 
   /** Sees to it that the guard stands. */
-  static void raise() {
+  public static void raise() {
     ExitUtils.clear();
   }
 }

@@ -16,8 +16,11 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
-/** Where other managers connect: each certificate is looked at anew, and while a call lasts. */
-record MemberDoor(RaftTls tls) implements GrpcServices.Customizer {
+/**
+ * Authenticates other managers on the Raft port by mutual TLS: verifies the certificate of each new
+ * connection, and its owner's membership for each message.
+ */
+record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
 
   @Override
   public NettyServerBuilder customize(

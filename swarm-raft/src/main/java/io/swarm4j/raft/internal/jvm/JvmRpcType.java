@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.jvm;
 
 import java.util.concurrent.ThreadFactory;
 import org.apache.ratis.conf.Parameters;
@@ -11,15 +11,15 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
-/** Makes {@link JvmRpc}; Ratis loads it by its name. */
-final class JvmRpcType implements RpcType {
-  /** Name of the parameter that holds the {@link JvmNetwork}. */
-  static final String NETWORK = "swarm4j.network";
+/** The RPC type of the in-process transport, which Ratis loads by its class name. */
+public final class JvmRpcType implements RpcType {
+  /** Name of the parameter that holds the {@link JvmServers}. */
+  public static final String NETWORK = "swarm4j.network";
 
   /** Name of the parameter that holds what makes its threads. */
-  static final String THREADS = "swarm4j.threads";
+  public static final String THREADS = "swarm4j.threads";
 
-  JvmRpcType() {}
+  public JvmRpcType() {}
 
   @Override
   public String name() {
@@ -28,7 +28,7 @@ final class JvmRpcType implements RpcType {
 
   @Override
   public RpcFactory newFactory(Parameters parameters) {
-    JvmNetwork network = parameters.get(NETWORK, JvmNetwork.class);
+    JvmServers network = parameters.get(NETWORK, JvmServers.class);
     ThreadFactory threads = parameters.get(THREADS, ThreadFactory.class);
     return new ServerFactory() {
       @Override

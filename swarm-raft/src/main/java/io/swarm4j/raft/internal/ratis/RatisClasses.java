@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
@@ -10,12 +10,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
  * <p>The classes of its shaded Netty depend on each other in cycles. Two members that start at the
  * same time would initialize them from different ends, and deadlock.
  */
-final class RatisClasses {
+public final class RatisClasses {
 
   private RatisClasses() {}
 
   /** Loads the transport's classes and native libraries; before a server is built. */
-  static synchronized void loadTransport() {
+  public static synchronized void loadTransport() {
     HostGuard.raise();
     initialize(GrpcFactory.class); // sets properties that Netty reads
     initialize(OpenSsl.class);

@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.util.List;
 import java.util.Optional;
@@ -12,52 +12,50 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * One group on one server, as Ratis shows it.
+ * A Raft member's role, log position and peers. Ratis calls a server's membership in one group a
+ * division.
  *
  * @param requests the same object: it takes requests on the caller's thread, where the server hands
  *     them to another first
  */
-record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
+public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
 
-  static Division of(RaftServer.Division ratis) {
+  public static Division of(RaftServer.Division ratis) {
     if (ratis instanceof RaftClientAsynchronousProtocol requests) {
       return new Division(ratis, requests);
     }
     throw new IllegalStateException(ratis.getClass() + " takes no requests");
   }
 
-  boolean isLeader() {
+  public boolean isLeader() {
     return ratis.getInfo().isLeader();
   }
 
   /** The first entry that is still in the log. */
-  long firstIndex() {
+  public long firstIndex() {
     return ratis.getRaftLog().getStartIndex();
   }
 
   /** The last entry that this member knows to be committed. */
-  long lastCommitted() {
+  public long lastCommitted() {
     return ratis.getRaftLog().getLastCommittedIndex();
   }
 
-  Optional<String> leader() {
+  public Optional<String> leader() {
     return Optional.ofNullable(ratis.getInfo().getLeaderId()).map(RaftPeerId::toString);
   }
 
-  /** The members; in reach are those heard of within the longest time to an election. */
-  List<RaftMember> members(RaftTiming timing) {
-    Optional<String> leader = leader();
-    Set<String> inReach = inReach(timing.longestSilence().toMillis());
+  /** Identities of the members, in order. */
+  public List<String> members() {
     return ratis.getRaftConf().getCurrentPeers().stream()
         .map(RaftPeer::getId)
         .map(RaftPeerId::toString)
         .sorted()
-        .map(id -> new RaftMember(id, leader.filter(id::equals).isPresent(), inReach.contains(id)))
         .toList();
   }
 
   /** This member, and those that it has heard of within that time. */
-  private Set<String> inReach(long millis) {
+  public Set<String> inReach(long millis) {
     Set<String> heard = new TreeSet<>();
     heard.add(ratis.getId().toString());
     RoleInfoProto role = ratis.getInfo().getRoleInfoProto();

@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.io.IOException;
 import java.util.List;
@@ -15,8 +15,11 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** A Ratis server's connections to the other members of a group. */
-record RatisWires(RaftServer server, RaftGroupId group, Division division)
+/**
+ * Adapter that lets {@link OpenConnections} use and reset a Ratis server's connections to its
+ * peers.
+ */
+public record PeerConnections(RaftServer server, RaftGroupId group, Division division)
     implements OpenConnections.Wires {
 
   @Override

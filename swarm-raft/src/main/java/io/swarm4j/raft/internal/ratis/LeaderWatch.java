@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis ignores the end of that stream, and lets a follower wait for its election timeout. A
  * leader that is only silent is left to that timeout.
  */
-final class LeaderWatch implements ServerInterceptor, AutoCloseable {
+public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
   /**
@@ -46,7 +46,7 @@ final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   private @Nullable Timer next; // of the loop
 
   /** What a follower knows, and may do. */
-  interface Follower {
+  public interface Follower {
 
     /** Where the leader is, if there is one and it is another member. */
     Optional<Leader> leader();
@@ -59,14 +59,14 @@ final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   }
 
   /** The member that leads. */
-  record Leader(String id, InetSocketAddress address) {}
+  public record Leader(String id, InetSocketAddress address) {}
 
   /**
    * Begins to watch; before, it only lets calls pass.
    *
    * @param ownLoop ends with this
    */
-  void begin(Follower newFollower, Loop ownLoop) {
+  public void begin(Follower newFollower, Loop ownLoop) {
     follower = newFollower;
     loop = ownLoop;
   }

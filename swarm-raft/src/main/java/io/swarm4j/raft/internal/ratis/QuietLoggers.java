@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.lang.reflect.Method;
 import java.util.List;

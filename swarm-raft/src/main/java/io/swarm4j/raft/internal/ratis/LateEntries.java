@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -7,14 +7,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Drops the entries that a follower gets while it ends. Ratis closes its port last, and would log
- * each of them as an error.
+ * Drops the AppendEntries requests that a follower gets while it closes.
+ *
+ * <p>Ratis closes a member and its port side by side, and logs each request in between as an error.
  */
-final class LateEntries implements ServerInterceptor {
+public final class LateEntries implements ServerInterceptor {
   private volatile boolean ending;
 
   /** The follower begins to end. */
-  void dropFromNowOn() {
+  public void dropFromNowOn() {
     ending = true;
   }
 

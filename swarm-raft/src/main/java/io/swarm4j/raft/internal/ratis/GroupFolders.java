@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
@@ -9,22 +9,24 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The folders of groups in a manager's directory. Ratis would take part in every one that it finds;
- * so none but the manager's own may keep its name.
+ * Renames the storage folders of Raft groups in a manager's directory, so that only the present
+ * group's is active.
+ *
+ * <p>Ratis starts a member for every folder that is named by a UUID, whichever group it is given.
  */
-final class GroupFolders {
+public final class GroupFolders {
   private static final String READY = ".ready";
   private static final String SUPERSEDED = ".superseded";
 
   private GroupFolders() {}
 
   /** Where a group waits until the manager belongs to it. */
-  static Path ready(Path directory, UUID group) {
+  public static Path ready(Path directory, UUID group) {
     return directory.resolve(group + READY);
   }
 
   /** Puts the manager's group in its place, and all others aside. */
-  static void tidy(Path directory, UUID own) throws IOException {
+  public static void tidy(Path directory, UUID own) throws IOException {
     List<Path> folders;
     try (Stream<Path> files = Files.list(directory)) {
       folders = files.filter(Files::isDirectory).toList();

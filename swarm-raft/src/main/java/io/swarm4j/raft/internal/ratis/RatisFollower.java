@@ -1,7 +1,9 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -16,8 +18,15 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
-/** A member of a Ratis group, as long as it follows. */
-record RatisFollower(RaftServer server, RaftGroupId group, Division division, AddressBook addresses)
+/**
+ * Adapter that lets {@link LeaderWatch} compare a follower's log with its peers' and start an
+ * election.
+ */
+public record RatisFollower(
+    RaftServer server,
+    RaftGroupId group,
+    Division division,
+    Function<String, Optional<InetSocketAddress>> addresses)
     implements LeaderWatch.Follower {
 
   @Override
@@ -26,7 +35,7 @@ record RatisFollower(RaftServer server, RaftGroupId group, Division division, Ad
         ? Optional.empty()
         : division
             .leader()
-            .flatMap(id -> addresses.find(id).map(address -> new LeaderWatch.Leader(id, address)));
+            .flatMap(id -> addresses.apply(id).map(address -> new LeaderWatch.Leader(id, address)));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * anew: gRPC by itself waits longer and longer between its tries, and meanwhile no vote gets
  * through to a member that has started again.
  */
-final class OpenConnections implements AutoCloseable {
+public final class OpenConnections implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
   private static final Duration PERIOD = Duration.ofMillis(500);
 
@@ -23,7 +23,7 @@ final class OpenConnections implements AutoCloseable {
   private final Loop loop;
 
   /** The connections of a member. Any thread. */
-  interface Wires {
+  public interface Wires {
 
     /** The members that this one may have to ask for their votes; none if it leads. */
     List<String> voters();
@@ -40,7 +40,7 @@ final class OpenConnections implements AutoCloseable {
    *
    * @param loop ends with this
    */
-  OpenConnections(Wires wires, Loop loop) {
+  public OpenConnections(Wires wires, Loop loop) {
     this.wires = wires;
     this.loop = loop;
     loop.schedule(PERIOD, this::touchAll);

@@ -1,16 +1,21 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 
-/** Tries a port before Ratis does, which reports a failure in a way that can not be caught. */
-final class BindCheck {
+/**
+ * Verifies that the Raft port is free before Ratis binds it.
+ *
+ * <p>Ratis answers a failure to bind by ending the JVM or, under {@link HostGuard}, with an error
+ * that does not name the address.
+ */
+public final class BindCheck {
 
   private BindCheck() {}
 
-  static void check(InetSocketAddress address) {
+  public static void check(InetSocketAddress address) {
     try (ServerSocket probe = new ServerSocket()) {
       probe.setReuseAddress(true);
       probe.bind(address);

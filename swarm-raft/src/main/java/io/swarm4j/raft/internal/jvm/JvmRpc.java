@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.jvm;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -27,18 +27,18 @@ import org.apache.ratis.server.RaftServerRpc;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
- * Calls the servers of the same JVM.
+ * Ratis's server-to-server RPC as direct calls to the servers of the same JVM.
  *
  * <p>Ratis interrupts its threads when roles change, which must not hit another server in the midst
  * of its work: what they call runs on a thread of its own.
  */
 final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
-  private final JvmNetwork network;
+  private final JvmServers network;
   private final RaftServer server;
   private final RpcType type;
   private final ThreadFactory threads;
 
-  JvmRpc(JvmNetwork network, RaftServer server, RpcType type, ThreadFactory threads) {
+  JvmRpc(JvmServers network, RaftServer server, RpcType type, ThreadFactory threads) {
     this.network = network;
     this.server = server;
     this.type = type;
@@ -145,7 +145,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
 
   @Override
   public void addRaftPeers(Collection<RaftPeer> peers) {
-    // whoever is in the network can be reached
+    // every server of the network can be reached
   }
 
   @Override
@@ -153,7 +153,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     // there is no connection that could be made anew
   }
 
-  /** Nobody listens; Ratis wants to show an address all the same. */
+  /** No port is open; Ratis wants to show an address all the same. */
   @Override
   public InetSocketAddress getInetSocketAddress() {
     return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

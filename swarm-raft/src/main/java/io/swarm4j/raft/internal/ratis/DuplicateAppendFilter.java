@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
 import java.util.List;
 import java.util.Map;
@@ -16,13 +16,13 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Has a follower take entries that it has in part already.
+ * Removes from AppendEntries requests the entries that this follower has committed already.
  *
  * <p>Ratis refuses them all if the first one is committed here. Its leader then sends them again
  * from there on, while others are on their way, which therefore come twice, and are refused too:
  * under constant writes a follower that was away would lag behind for good.
  */
-final class KnownEntries implements ServerInterceptor {
+public final class DuplicateAppendFilter implements ServerInterceptor {
   private volatile LongSupplier committed = () -> -1;
 
   /**
@@ -30,7 +30,7 @@ final class KnownEntries implements ServerInterceptor {
    *
    * @param lastCommitted the index of the last entry that is committed here
    */
-  void begin(LongSupplier lastCommitted) {
+  public void begin(LongSupplier lastCommitted) {
     committed = lastCommitted;
   }
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A follower that is sent entries which it has already, by a leader that this test plays. */
 @Timeout(120)
-class KnownEntriesTest {
+class DuplicateAppendFilterTest {
   private static final long TERM = 1;
 
   /** The follower stands for no election meanwhile. */

@@ -22,20 +22,20 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Hands the state of a swarm in one JVM to other managers than it had, while none of them runs.
+ * Offline migration of an embedded swarm's state to a new Raft group with other managers.
  *
- * <p>The new ones make up a group of their own. All is made in a folder beside, and renaming that
- * is the step from the old to the new; what comes after is done at the next start if it is
- * interrupted. The former managers' folders are kept under a name that ends in {@code .superseded}.
+ * <p>All is made in a folder beside, and renaming that is the step from the old group to the new
+ * one; what comes after is done at the next start if it is interrupted. The former managers'
+ * folders are kept under a name that ends in {@code .superseded}.
  */
-final class Regrouping {
+final class GroupMigration {
   private static final String UNFINISHED = "managers.tmp";
   private static final String NEXT = "managers.next";
   private static final String SUPERSEDED = ".superseded";
 
   private final Path directory;
 
-  Regrouping(Path directory) {
+  GroupMigration(Path directory) {
     this.directory = directory;
   }
 
@@ -142,7 +142,7 @@ final class Regrouping {
       return;
     }
     try {
-      Map<String, MemberFile> ready = new Regrouping(next).members();
+      Map<String, MemberFile> ready = new GroupMigration(next).members();
       for (Map.Entry<String, MemberFile> present : members().entrySet()) {
         UUID group = present.getValue().group();
         if (ready.values().stream().anyMatch(one -> !one.group().equals(group))) {

@@ -1,4 +1,4 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.jvm;
 
 import java.io.IOException;
 import java.util.Comparator;
@@ -25,7 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends entries to a follower of the same JVM: one request at a time, which holds all that waits.
+ * The leader's log appender for a follower of the same JVM: one request at a time, which holds all
+ * that waits.
  *
  * <p>The follower's code runs on this appender's thread. So that thread must never be interrupted,
  * as Ratis does with its own: an interrupt would break the follower's log. The reply is dealt with
