@@ -172,9 +172,10 @@ public final class RaftLog implements ReplicatedLog {
 
   /**
    * Completes once this member has handed over all that was committed when it was called, which a
-   * read needs in order not to miss what others were told of; on any member.
+   * linearizable read needs; on any member. A majority answers a message that is sent after this
+   * call. Nothing is written.
    *
-   * @return fails with {@link UnavailableException} if there is no leader to ask
+   * @return fails with {@link UnavailableException} if there is no leader that a majority confirms
    */
   public CompletionStage<Void> barrier() {
     return node().read();

@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.BindCheck;
+import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.raft.internal.ratis.DuplicateAppendFilter;
@@ -12,6 +13,7 @@ import io.swarm4j.raft.internal.ratis.LateEntries;
 import io.swarm4j.raft.internal.ratis.LeaderWatch;
 import io.swarm4j.raft.internal.ratis.OpenConnections;
 import io.swarm4j.raft.internal.ratis.PeerConnections;
+import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisClasses;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.store.Log.Replica;
@@ -61,9 +63,11 @@ final class RaftNode implements AutoCloseable {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final LateEntries late = new LateEntries();
+  private final CommitNotifier commits = new CommitNotifier();
   private Runnable companions = () -> {};
   private @Nullable RaftServer server;
-  private @Nullable Division division;
+  private volatile @Nullable Division division;
+  private volatile @Nullable QuorumCheck quorum;
   private volatile @Nullable UnavailableException lost;
 
   RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals) {
@@ -85,7 +89,8 @@ final class RaftNode implements AutoCloseable {
             proposals,
             new KeyRotation(options.keys(), seal),
             this::logFailed,
-            this::noteLevel);
+            this::noteLevel,
+            commits::committed);
   }
 
   /** Starts the server; on failure, nothing of it is left. */
@@ -119,13 +124,15 @@ final class RaftNode implements AutoCloseable {
                     return stateMachine;
                   })
               .setProperties(properties)
-              .setParameters(RatisSettings.parameters(options, watch, known, late))
+              .setParameters(RatisSettings.parameters(options, commits, watch, known, late))
               .setOption(RaftStorage.StartupOption.RECOVER)
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
       server = built;
       built.start();
       Division own = Division.of(built.getDivision(group));
+      quorum =
+          new QuorumCheck(own, options.time().newThreads("swarm-raft-" + options.id() + "-reads"));
       division = own;
       known.begin(own::lastCommitted);
       Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-directory");
@@ -133,9 +140,11 @@ final class RaftNode implements AutoCloseable {
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         closeFirst(new OpenConnections(new PeerConnections(built, group, own), loop)::close);
-        RatisFollower follower = new RatisFollower(built, group, own, tcp.addresses()::find);
+        RatisFollower follower = new RatisFollower(built, own, tcp.addresses()::find);
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
         closeFirst(watch::close);
+        commits.begin(options.time().newLoop("swarm-raft-" + options.id() + "-commits"));
+        closeFirst(commits::close);
       }
     } catch (IOException | RuntimeException failed) {
       close();
@@ -226,7 +235,7 @@ final class RaftNode implements AutoCloseable {
     }
     Division present = division;
     if (present == null) {
-      throw new UnavailableException("manager " + options.id() + " is not started");
+      throw notStarted();
     }
     return present;
   }
@@ -237,9 +246,30 @@ final class RaftNode implements AutoCloseable {
         .thenApply(reply -> !ReplicaStateMachine.isRefusal(reply.getMessage()));
   }
 
-  /** Completes once all that was committed when this was called has been applied here. */
+  /**
+   * Completes once all that was committed when this was called has been applied here: the leader
+   * says how far that is, and a majority confirms that it has not been replaced.
+   *
+   * <p>The term to confirm is that of the last entry that was applied before the leader is asked:
+   * whichever leader this member asks then is not older than that.
+   */
   CompletionStage<@Nullable Void> read() {
-    return submit(Message.EMPTY, RaftClientRequest.readRequestType()).thenApply(reply -> null);
+    QuorumCheck check = quorum;
+    if (check == null) {
+      return CompletableFuture.failedFuture(notStarted());
+    }
+    long term = appliedTerm();
+    QuorumCheck.Round round = check.begin();
+    return submit(Message.EMPTY, RaftClientRequest.readRequestType())
+        .thenCompose(reply -> appliedTerm() == term ? round.confirm(term) : read());
+  }
+
+  private long appliedTerm() {
+    return stateMachine.getLastAppliedTermIndex().getTerm();
+  }
+
+  private UnavailableException notStarted() {
+    return new UnavailableException("manager " + options.id() + " is not started");
   }
 
   private CompletionStage<RaftClientReply> submit(Message message, RaftClientRequest.Type type) {

@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
+import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -13,7 +14,6 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.rpc.SupportedRpcType;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -132,10 +132,12 @@ final class RatisSettings {
 
   private static void reads(RaftProperties properties) {
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    // QuorumCheck does for every read what this does for some.
+    RaftServerConfigKeys.Read.setLeaderHeartbeatCheckEnabled(properties, false);
   }
 
   private static void tcp(RaftProperties properties, InetSocketAddress bind) {
-    RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
+    properties.set(RaftConfigKeys.Rpc.TYPE_KEY, CommitNotifier.Grpc.class.getName());
     GrpcConfigKeys.Server.setHost(properties, bind.getHostString());
     GrpcConfigKeys.Server.setPort(properties, bind.getPort());
     GrpcConfigKeys.setMessageSizeMax(
@@ -146,7 +148,8 @@ final class RatisSettings {
     GrpcConfigKeys.Server.setAsyncRequestThreadPoolSize(properties, 2);
   }
 
-  static Parameters parameters(RaftOptions options, ServerInterceptor... interceptors) {
+  static Parameters parameters(
+      RaftOptions options, CommitNotifier commits, ServerInterceptor... interceptors) {
     RaftTransport transport = options.transport();
     Parameters parameters = new Parameters();
     if (transport instanceof RaftTransport.InJvm inJvm) {
@@ -156,6 +159,7 @@ final class RatisSettings {
           options.time().newThreads("swarm-raft-" + options.id()),
           ThreadFactory.class);
     } else if (transport instanceof RaftTransport.Tcp tcp) {
+      parameters.put(CommitNotifier.PARAMETER, commits, CommitNotifier.class);
       RaftTls tls = tcp.tls();
       GrpcServices.Customizer authenticator = (builder, types) -> builder;
       if (tls != null) {

@@ -51,6 +51,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final KeyRotation rotation;
   private final Function<Throwable, UnavailableException> onLogFailed;
   private final IntConsumer onLevel;
+  private final Runnable onApplied;
   private final Object calls = new Object();
   private long revision;
   private boolean leading;
@@ -60,6 +61,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
    * Makes the state machine of one member.
    *
    * @param onLevel told the feature level of the state before it is handed over, when it was raised
+   * @param onApplied told of each committed entry; must not block
    */
   ReplicaStateMachine(
       Replica replica,
@@ -68,7 +70,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
       Proposals proposals,
       KeyRotation rotation,
       Function<Throwable, UnavailableException> onLogFailed,
-      IntConsumer onLevel) {
+      IntConsumer onLevel,
+      Runnable onApplied) {
     this.replica = replica;
     this.seal = seal;
     this.snapshots = snapshots;
@@ -76,6 +79,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     this.rotation = rotation;
     this.onLogFailed = onLogFailed;
     this.onLevel = onLevel;
+    this.onApplied = onApplied;
   }
 
   /** Whether the reply to a write says that replicas did not accept it. */
@@ -159,6 +163,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+    onApplied.run();
     LogEntryProto entry = transaction.getLogEntry();
     TermIndex at = TermIndex.valueOf(entry.getTerm(), entry.getIndex());
     ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
@@ -234,6 +239,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       long term, long index, RaftConfigurationProto configuration) {
     // Without a term it is no entry, but has come with a snapshot that is not installed yet.
     if (term > 0 && index > getLastAppliedTermIndex().getIndex()) {
+      onApplied.run();
       updateLastAppliedTermIndex(term, index);
       synchronized (calls) {
         replica.termBegan(term); // a leader begins with the configuration
@@ -290,7 +296,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
-  /** Completes at once: whoever asks wants to know that all before has been applied. */
+  /** Completes at once: a read only has to know that all before it has been applied. */
   @Override
   public CompletableFuture<Message> query(Message request) {
     return CompletableFuture.completedFuture(Message.EMPTY);

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +145,63 @@ class RaftLogTest {
       follower.log.barrier().toCompletableFuture().get();
       assertThat(follower.has("s" + i)).isTrue();
     }
+  }
+
+  @Test
+  void aLeaderThatIsCutOffAnswersNoBarrierThoughItHasAnsweredOneAtThatIndex() throws Exception {
+    TestManager leader = leaderOfPatientGroup("b", "c");
+    leader.log.barrier().toCompletableFuture().get();
+
+    group.network.cut("a");
+
+    assertNoMajority(leader);
+    assertThat(leader.leads()).isTrue();
+  }
+
+  @Test
+  void aFollowerInAMinorityWithItsLeaderAnswersNoBarrier() throws Exception {
+    leaderOfPatientGroup("b", "c", "d", "e");
+    group.get("b").log.barrier().toCompletableFuture().get();
+
+    List.of("c", "d", "e").forEach(group.network::cut);
+
+    assertNoMajority(group.get("b"));
+    group.network.heal();
+    group.network.cut("e");
+    group.get("b").log.barrier().toCompletableFuture().get();
+  }
+
+  @Test
+  void barriersWriteNothing() throws Exception {
+    leaderOfPatientGroup("b", "c");
+    for (int i = 0; i < 50; i++) {
+      for (TestManager manager : group.all()) {
+        manager.log.barrier().toCompletableFuture().get();
+      }
+    }
+    group.stopAll();
+
+    RecoveryPlan plan = RaftRecovery.plan(directory.resolve("a"), group.options("a").keys());
+    assertThat(plan.lastIndex()).as("the term, two for each member, one write").isEqualTo(5);
+  }
+
+  /** Manager a leads, and no timeout ends that. */
+  private TestManager leaderOfPatientGroup(String... followers) throws Exception {
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofMillis(50))).found("a");
+    TestManager leader = group.awaitLeader();
+    for (String id : followers) {
+      group.start(group.options(id));
+      leader.log.add(id).toCompletableFuture().get();
+    }
+    leader.writeAndAwait("before");
+    group.awaitOnAll("before");
+    return leader;
+  }
+
+  private static void assertNoMajority(TestManager manager) {
+    assertThatThrownBy(() -> manager.log.barrier().toCompletableFuture().get())
+        .hasCauseInstanceOf(UnavailableException.class)
+        .hasMessageContaining("a leader that a majority confirms");
   }
 
   @Test

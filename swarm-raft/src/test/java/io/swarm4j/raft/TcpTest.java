@@ -93,7 +93,10 @@ class TcpTest {
       add(id);
     }
     group.get("a").writeAndAwait("before");
-    group.awaitOnAll("before");
+    group.awaitOnAll("before"); // without waiting for a heartbeat
+    for (TestManager manager : group.all()) {
+      manager.log.barrier().toCompletableFuture().get();
+    }
 
     group.stop("a");
 

@@ -1,15 +1,24 @@
 package io.swarm4j.raft.internal.ratis;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A Raft member's role, log position and peers. Ratis calls a server's membership in one group a
@@ -29,6 +38,50 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
 
   public boolean isLeader() {
     return ratis.getInfo().isLeader();
+  }
+
+  /** Whether this member is in the newest configuration that it has, or in the one before. */
+  public boolean isInGroup() {
+    return ratis.getRaftConf().getPeer(ratis.getId()) != null;
+  }
+
+  /** Whether it runs, is closing or is closed. */
+  public LifeCycle.State state() {
+    return ratis.getInfo().getLifeCycleState();
+  }
+
+  /** The last entry of the log or, if a snapshot has them all, of that; null if there is none. */
+  @Nullable TermIndex lastEntry() {
+    TermIndex last = ratis.getRaftLog().getLastEntryTermIndex();
+    SnapshotInfo snapshot = ratis.getStateMachine().getLatestSnapshot();
+    return last != null || snapshot == null ? last : snapshot.getTermIndex();
+  }
+
+  /**
+   * Asks a peer whether it would vote for a log that ends there. The answer has the peer's term and
+   * last entry, and changes neither its term nor its vote. Blocks.
+   */
+  RequestVoteReplyProto preVote(RaftPeerId peer, TermIndex last) throws IOException {
+    return ratis
+        .getRaftServer()
+        .getServerRpc()
+        .requestVote(
+            RequestVoteRequestProto.newBuilder()
+                .setServerRequest(header(ratis.getId(), peer))
+                .setCandidateTerm(ratis.getInfo().getCurrentTerm())
+                .setCandidateLastEntry(last.toProto())
+                .setPreVote(true)
+                .build());
+  }
+
+  /** The header of a request within this group. */
+  RaftRpcRequestProto header(RaftPeerId from, RaftPeerId to) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(from.toByteString())
+        .setReplyId(to.toByteString())
+        .setRaftGroupId(
+            RaftGroupIdProto.newBuilder().setId(ratis.getMemberId().getGroupId().toByteString()))
+        .build();
   }
 
   /** The first entry that is still in the log. */

@@ -5,13 +5,8 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
-import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -23,15 +18,12 @@ import org.jspecify.annotations.Nullable;
  * election.
  */
 public record RatisFollower(
-    RaftServer server,
-    RaftGroupId group,
-    Division division,
-    Function<String, Optional<InetSocketAddress>> addresses)
+    RaftServer server, Division division, Function<String, Optional<InetSocketAddress>> addresses)
     implements LeaderWatch.Follower {
 
   @Override
   public Optional<LeaderWatch.Leader> leader() {
-    return division.isLeader()
+    return division.isLeader() || !division.isInGroup()
         ? Optional.empty()
         : division
             .leader()
@@ -44,7 +36,7 @@ public record RatisFollower(
    */
   @Override
   public int rank() {
-    TermIndex last = division.ratis().getRaftLog().getLastEntryTermIndex();
+    TermIndex last = division.lastEntry();
     return (int) others().filter(peer -> goesBefore(peer, last)).count();
   }
 
@@ -61,8 +53,7 @@ public record RatisFollower(
       return true;
     }
     try {
-      RequestVoteReplyProto answer =
-          server.getServerRpc().requestVote(question(peer, last.toProto()));
+      RequestVoteReplyProto answer = division.preVote(peer, last);
       int newer = TermIndex.valueOf(answer.getLastEntry()).compareTo(last);
       return newer > 0 || (newer == 0 && peer.toString().compareTo(server.getId().toString()) < 0);
     } catch (IOException | RuntimeException unreachable) {
@@ -70,43 +61,17 @@ public record RatisFollower(
     }
   }
 
-  /** A question before a vote: the answer has the peer's last entry, and binds nobody. */
-  private RequestVoteRequestProto question(RaftPeerId peer, TermIndexProto last) {
-    return RequestVoteRequestProto.newBuilder()
-        .setServerRequest(
-            RaftRpcRequestProto.newBuilder()
-                .setRequestorId(server.getId().toByteString())
-                .setReplyId(peer.toByteString())
-                .setRaftGroupId(groupId()))
-        .setCandidateTerm(division.ratis().getInfo().getCurrentTerm())
-        .setCandidateLastEntry(last)
-        .setPreVote(true)
-        .build();
-  }
-
-  private RaftGroupIdProto groupId() {
-    return RaftGroupIdProto.newBuilder().setId(group.toByteString()).build();
-  }
-
   /** In the way in which a leader that hands over asks for it. */
   @Override
   public void stand(String leader) throws IOException {
-    TermIndex last = division.ratis().getRaftLog().getLastEntryTermIndex();
+    TermIndex last = division.lastEntry();
     if (last == null) {
       return;
     }
     server.startLeaderElection(
         StartLeaderElectionRequestProto.newBuilder()
-            .setServerRequest(requestOf(leader))
+            .setServerRequest(division.header(RaftPeerId.valueOf(leader), server.getId()))
             .setLeaderLastEntry(last.toProto())
             .build());
-  }
-
-  private RaftRpcRequestProto requestOf(String leader) {
-    return RaftRpcRequestProto.newBuilder()
-        .setRequestorId(RaftPeerId.valueOf(leader).toByteString())
-        .setReplyId(server.getId().toByteString())
-        .setRaftGroupId(groupId())
-        .build();
   }
 }

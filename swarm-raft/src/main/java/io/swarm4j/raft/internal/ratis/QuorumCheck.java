@@ -1,0 +1,161 @@
+package io.swarm4j.raft.internal.ratis;
+
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms for a read that a majority is still in a given term, so that no later leader had been
+ * elected when the read began. Thread-safe.
+ *
+ * <p>Ratis confirms each commit index with a majority only once, and then answers all further reads
+ * at that index at once, also as a leader that has been replaced. So the reading member asks the
+ * others for their term itself. The question is a pre-vote that cannot be granted: it changes and
+ * writes nothing, and managers of every version answer it.
+ */
+public final class QuorumCheck {
+  /** Older than every entry, so that no answer resets an election timer. */
+  private static final TermIndex NO_LOG = TermIndex.valueOf(0, 0);
+
+  private static final long NO_ANSWER = -1;
+
+  private final Division division;
+  private final ThreadFactory threads;
+  private final Map<RaftPeerId, Peer> peers = new ConcurrentHashMap<>();
+
+  /** Uses at most one thread for each peer at a time. */
+  public QuorumCheck(Division division, ThreadFactory threads) {
+    this.division = division;
+    this.threads = threads;
+  }
+
+  /** Asks all members for their term, by messages that are sent after this call. */
+  public Round begin() {
+    Round round = new Round();
+    division.ratis().getRaftConf().getCurrentPeers().forEach(round::termOf);
+    return round;
+  }
+
+  /** The answers for one read. Not thread-safe. */
+  public final class Round {
+    private final Map<RaftPeerId, CompletableFuture<Long>> terms = new HashMap<>();
+
+    private Round() {}
+
+    private CompletableFuture<Long> termOf(RaftPeer member) {
+      return terms.computeIfAbsent(
+          member.getId(),
+          id ->
+              id.equals(division.ratis().getId())
+                  ? CompletableFuture.completedFuture(division.ratis().getInfo().getCurrentTerm())
+                  : peers.computeIfAbsent(id, Peer::new).term());
+    }
+
+    /**
+     * Completes once a majority of the present members has answered with that term; during a change
+     * of members, a majority of the former ones too.
+     *
+     * @return fails with {@link UnavailableException} once that has become impossible
+     */
+    public CompletableFuture<@Nullable Void> confirm(long term) {
+      RaftConfiguration members = division.ratis().getRaftConf();
+      CompletableFuture<@Nullable Void> present = majority(members.getCurrentPeers(), term);
+      Collection<RaftPeer> former = members.getPreviousPeers();
+      return former.isEmpty() ? present : CompletableFuture.allOf(present, majority(former, term));
+    }
+
+    private CompletableFuture<@Nullable Void> majority(Collection<RaftPeer> members, long term) {
+      CompletableFuture<@Nullable Void> result = new CompletableFuture<>();
+      int needed = members.size() / 2 + 1;
+      if (members.isEmpty()) {
+        result.completeExceptionally(unconfirmed());
+      }
+      AtomicInteger agreeing = new AtomicInteger();
+      AtomicInteger possible = new AtomicInteger(members.size());
+      for (RaftPeer member : members) {
+        var unused =
+            termOf(member)
+                .thenAccept(
+                    answer -> {
+                      if (answer == term) {
+                        if (agreeing.incrementAndGet() == needed) {
+                          result.complete(null);
+                        }
+                      } else if (possible.decrementAndGet() < needed) {
+                        result.completeExceptionally(unconfirmed());
+                      }
+                    });
+      }
+      return result;
+    }
+  }
+
+  private static UnavailableException unconfirmed() {
+    return new UnavailableException(
+        "The swarm does not have a leader that a majority confirms. It's possible that too few"
+            + " managers are online. Make sure more than half of the managers are online.");
+  }
+
+  /** One question at a time; reads that begin while it is under way share the next one. */
+  private final class Peer {
+    private final RaftPeerId id;
+    private @Nullable CompletableFuture<Long> next;
+    private boolean asking;
+
+    Peer(RaftPeerId id) {
+      this.id = id;
+    }
+
+    CompletableFuture<Long> term() {
+      CompletableFuture<Long> mine;
+      synchronized (this) {
+        if (next == null) {
+          next = new CompletableFuture<>();
+        }
+        mine = next;
+        if (asking) {
+          return mine;
+        }
+        asking = true;
+      }
+      askNext();
+      return mine;
+    }
+
+    private void askNext() {
+      CompletableFuture<Long> answer;
+      synchronized (this) {
+        answer = next;
+        next = null;
+        asking = answer != null;
+      }
+      if (answer != null) {
+        threads.newThread(() -> answered(answer, ask())).start();
+      }
+    }
+
+    private void answered(CompletableFuture<Long> answer, long term) {
+      askNext(); // first, since readers continue on this thread
+      answer.complete(term);
+    }
+
+    private long ask() {
+      try {
+        return division.preVote(id, NO_LOG).getTerm();
+      } catch (IOException | RuntimeException unreachable) {
+        return NO_ANSWER;
+      }
+    }
+  }
+}
