@@ -18,6 +18,9 @@ module io.swarm4j.core {
   exports io.swarm4j.agent.protocol to
       io.swarm4j,
       io.swarm4j.node;
+  exports io.swarm4j.assembly.internal to
+      io.swarm4j,
+      io.swarm4j.node;
   exports io.swarm4j.dispatcher to
       io.swarm4j,
       io.swarm4j.network,

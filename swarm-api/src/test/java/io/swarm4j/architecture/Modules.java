@@ -16,6 +16,7 @@ final class Modules {
           "orchestrator",
           "dispatcher",
           "agent",
+          "assembly",
           "security",
           "event",
           "stream",

@@ -1,13 +1,16 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Hands requests to whichever manager leads, and waits for an election where none does. */
 final class LeaderRequests {
@@ -16,10 +19,30 @@ final class LeaderRequests {
 
   private final SimulatedCluster cluster;
   private final Loop loop;
+  private boolean forwarding;
+  private int turn;
 
   LeaderRequests(SimulatedCluster cluster, Loop loop) {
     this.cluster = cluster;
     this.loop = loop;
+  }
+
+  /** Has users ask the running managers in turn from now on, so that followers forward writes. */
+  void useAllManagers() {
+    forwarding = true;
+  }
+
+  /** Submits a user's request. */
+  <T> CompletionStage<T> ofUser(Function<Transaction, T> request) {
+    List<Forwarder> managers =
+        !forwarding
+            ? List.of()
+            : cluster.machines().stream()
+                .flatMap(name -> Stream.ofNullable(cluster.machine(name).forwarder))
+                .toList();
+    return managers.isEmpty()
+        ? submit(request)
+        : managers.get(turn++ % managers.size()).submit(request);
   }
 
   <T> CompletionStage<T> submit(Function<Transaction, T> request) {

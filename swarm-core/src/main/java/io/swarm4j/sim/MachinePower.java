@@ -1,24 +1,28 @@
 package io.swarm4j.sim;
 
-import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
+import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /** Starts and ends what runs on the machines of a simulated swarm. */
 final class MachinePower {
   private final SimulatedCluster cluster;
   private final SimulatedConsensus consensus;
   private final SimulatedRoles roles;
+  private final Chance requestNumbers = Chance.seeded(0); // they only have to differ
 
   MachinePower(SimulatedCluster cluster, SimulatedConsensus consensus, SimulatedRoles roles) {
     this.cluster = cluster;
@@ -31,13 +35,19 @@ final class MachinePower {
     SimulatedParts parts = cluster.options().parts();
     List<Reconciler> components = new ArrayList<>(parts.components());
     components.add(new RoleChanges(id -> takeOut(machine.name, id)));
-    Manager manager =
-        new Manager(
+    ManagerAssembly assembly =
+        new ManagerAssembly(
+            cluster.time(),
             loop,
             cluster.time().newChance(),
             parts.log(machine.name, consensus.start(machine.name, loop)),
             parts.gate(machine.name, cluster.balancers().gate()),
+            parts::readmits,
             cluster.supervision().watched(components));
+    Manager manager = assembly.manager();
+    machine.assembly = assembly;
+    machine.forwarder =
+        assembly.forwardOver(new SimulatedLeaderLink(cluster, machine, loop), requestNumbers);
     machine.manager = manager;
     machine.components = components;
     cluster.supervision().follow(machine.name, manager);
@@ -65,6 +75,11 @@ final class MachinePower {
   }
 
   void stopManager(SimulatedMachine machine) {
+    if (machine.forwarder != null) {
+      machine.forwarder.close();
+    }
+    machine.forwarder = null;
+    machine.assembly = null;
     if (machine.manager != null) {
       machine.manager.loop().close();
       machine.manager = null;
@@ -76,14 +91,12 @@ final class MachinePower {
     Loop loop = newLoop(machine, "-agent");
     machine.agentLoop = loop;
     machine.agent =
-        new Agent(
-            machine.id,
-            machine.address,
-            machine.runtime,
-            loop,
-            cluster.time().newChance(),
-            new SimulatedManagers(cluster, machine, this::arriving),
-            NameResolver.NONE);
+        new AgentAssembly(machine.id, machine.address, machine.runtime, UnaryOperator.identity())
+            .agent(
+                loop,
+                cluster.time().newChance(),
+                new SimulatedManagers(cluster, machine, this::arriving),
+                NameResolver.NONE);
     cluster.balancers().restarted(machine.name);
     machine.agent.start();
   }

@@ -1,15 +1,14 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
-import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -135,16 +134,13 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   private Node newNode(SimulatedMachine machine, Map<String, String> labels) {
-    return new Node(
+    return AgentAssembly.newNode(
         machine.id,
-        Meta.NEW,
+        machine.name,
         NodeSpec.of(machine.role).withLabels(labels),
-        NodeDescription.UNKNOWN.withHostname(machine.name),
-        new NodeStatus(NodeState.UNKNOWN, "not seen yet", machine.address, time.now()),
-        machine.role,
-        machine.role == NodeRole.MANAGER
-            ? new Node.ManagerStatus(false, true, machine.address)
-            : null);
+        machine.address,
+        time.now(),
+        new Node.ManagerStatus(false, true, machine.address));
   }
 
   private boolean allReady() {
@@ -306,6 +302,10 @@ public final class SimulatedCluster implements AutoCloseable {
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return requests.submit(request);
+  }
+
+  LeaderRequests requests() {
+    return requests;
   }
 
   /** Lets time pass until a stage is complete; its value. */

@@ -1,6 +1,8 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
@@ -26,6 +28,8 @@ final class SimulatedMachine {
   @Nullable Loop agentLoop;
   @Nullable Agent agent;
   @Nullable Manager manager;
+  @Nullable ManagerAssembly assembly;
+  @Nullable Forwarder forwarder;
   List<? extends Reconciler> components = List.of();
   Duration skew = Duration.ZERO;
 

@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
@@ -19,6 +20,16 @@ public interface SimulatedParts {
 
   /** Writes what a new swarm starts with, beside its settings. */
   default void bootstrap(Transaction tx, Ids ids) {}
+
+  /**
+   * Whether the leader may store an object that a follower wrote on an older state; if not, the
+   * follower runs its request again.
+   *
+   * @param newest the leader's state, in which that object is still as the follower saw it
+   */
+  default boolean readmits(State newest, StoreObject written) {
+    return false;
+  }
 
   /** The log as a manager is to see it; for those who want to watch, or to disturb it. */
   default Log log(String machine, Log log) {

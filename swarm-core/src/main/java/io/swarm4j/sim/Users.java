@@ -211,7 +211,8 @@ public final class Users {
       SimulatedCluster cluster, String what, Consumer<Transaction> request) {
     cluster.note("users: " + what);
     cluster
-        .submit(
+        .requests()
+        .ofUser(
             tx -> {
               request.accept(tx);
               return what;

@@ -1,9 +1,11 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.allocator.AllocationCheck;
 import io.swarm4j.network.allocator.Allocator;
@@ -57,5 +59,10 @@ public final class SimulatedEngine implements SimulatedParts {
   @Override
   public List<Invariant> invariants() {
     return List.of(new AllocationsAreUnique());
+  }
+
+  @Override
+  public boolean readmits(State newest, StoreObject written) {
+    return Readmission.holds(newest, written);
   }
 }

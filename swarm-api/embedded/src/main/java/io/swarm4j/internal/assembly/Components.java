@@ -1,6 +1,9 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.internal.admission.Readmission;
+import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.allocator.OverlayKeys;
@@ -18,14 +21,38 @@ import io.swarm4j.orchestrator.Updater;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.Rebalancer;
 import io.swarm4j.scheduler.Scheduler;
+import io.swarm4j.store.Log;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.Time;
+import java.util.ArrayList;
 import java.util.List;
 
-/** What a manager consists of beside its dispatcher, in the order in which it follows up. */
+/** The reconcilers of a manager beside its dispatcher, in the order in which they run. */
 public final class Components {
   private Components() {}
 
-  /** Makes the components of one manager. */
+  /**
+   * Assembles a manager on threads of its own.
+   *
+   * @param first run before the reconcilers that every manager has
+   */
+  public static ManagerAssembly manager(
+      String thread,
+      Time time,
+      Log log,
+      ManagerNetwork network,
+      PlacementOptions placement,
+      List<Reconciler> first) {
+    List<Reconciler> all = new ArrayList<>(first);
+    all.addAll(of(network.allocation(), placement));
+    ManagerAssembly assembly =
+        new ManagerAssembly(
+            time, time.newLoop(thread), time.newChance(), log, network, Readmission::holds, all);
+    network.follow(assembly.manager());
+    return assembly.packingHistoryOn(thread + "-history");
+  }
+
+  /** Makes the reconcilers that every manager has. */
   public static List<Reconciler> of(AllocatorOptions allocation, PlacementOptions placement) {
     RestartSupervisor restarts = new RestartSupervisor();
     Scheduler scheduler = new Scheduler(placement);

@@ -2,10 +2,16 @@ package io.swarm4j.internal.assembly;
 
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.assembly.internal.ManagerRoster;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
@@ -27,17 +33,17 @@ import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
-import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Log;
+import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -49,6 +55,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,6 +63,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -76,7 +84,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   private final EngineOptions options;
   private final Closeables resources = new Closeables();
-  private final List<Member> members = new ArrayList<>();
+  private final List<ManagerAssembly> members = new ArrayList<>();
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
 
   private final Loop agentLoop;
@@ -129,11 +137,17 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             : null;
     for (int i = 0; i < logs.size(); i++) {
       String thread = "swarm-" + options.name() + "-manager" + (i + 1);
-      members.add(new Member(thread, options, logs.get(i), network, home));
+      List<Reconciler> first = new ArrayList<>(Stream.ofNullable(home).toList());
+      if (logs.get(i) instanceof ReplicatedLog log) {
+        first.add(new ManagerRoster(node -> observe(log, node)));
+      }
+      members.add(
+          Components.manager(
+              thread, options.time(), logs.get(i), network, options.placement(), first));
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     members.forEach(member -> member.onLeading(() -> led.complete(null)));
-    members.forEach(member -> member.store.open());
+    members.forEach(member -> member.manager().open());
     host.waiting().join(led, options.startTimeout());
     AddressPlan addresses;
     if (options.network() && options.block() != null) {
@@ -156,11 +170,25 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
               return addresses.bootstrap(tx, ids(), ClusterApi.locked(fresh, false));
             }));
-    resources.own(network).start(addresses, members.get(0).store);
+    resources.own(network).start(addresses, members.get(0).manager().store());
     for (NodeOptions node : options.nodes()) {
       host.join(startNode(node));
     }
     awaitNodes();
+  }
+
+  /** A manager's status as the log sees it; null if it is no member. */
+  private static Node.@Nullable ManagerStatus observe(ReplicatedLog log, Node node) {
+    return log.members().stream()
+        .filter(member -> member.id().equals(node.hostname()))
+        .map(
+            member ->
+                new Node.ManagerStatus(
+                    member.leader(),
+                    member.reachable(),
+                    Objects.requireNonNull(node.manager()).address()))
+        .findFirst()
+        .orElse(null);
   }
 
   /**
@@ -190,22 +218,33 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return host.submit(tx -> identity(tx, node, address))
         .thenApply(
             id -> {
-              LocalNode local =
-                  new LocalNode(
-                      id,
-                      node,
-                      address,
-                      options,
-                      agentLoop,
-                      new LeaderOfThisJvm(),
-                      network.names());
+              Runtime runtime = newRuntime(node);
+              Agent agent =
+                  new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
+                      .agent(agentLoop, options.time().newChance(), this::connect, network.names());
+              LocalNode local = new LocalNode(node, address, runtime, agent);
               localNodes.put(id, local);
               if (plane != null) {
-                plane.begin(id, this::view, members.get(0).store.feed());
+                plane.begin(id, this::view, members.get(0).manager().store().feed());
               }
               local.agent.start();
               return id;
             });
+  }
+
+  private Runtime newRuntime(NodeOptions node) {
+    RuntimeFactory factory = options.runtimeFor(node);
+    return factory != null
+        ? factory.create(node, options.time(), agentLoop)
+        : JvmRuntime.builder(options.time())
+            .images(options.images())
+            .hostname(node.name())
+            .threadPrefix("swarm-" + options.name() + "-" + node.name())
+            .build();
+  }
+
+  private Managers.Link connect(Consumer<ToNode> receiver, Runnable onClose) {
+    return new LocalManagers(manager().dispatcher()).connect(receiver, onClose);
   }
 
   private NodeId identity(Transaction tx, NodeOptions node, String address) {
@@ -220,21 +259,12 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         return known.id();
       }
     }
-    return tx.put(newNode(node, address)).id();
-  }
-
-  private Node newNode(NodeOptions node, String address) {
-    return new Node(
-        ids().node(),
-        Meta.NEW,
-        new NodeSpec(
-            null, Admission.nodeLabels(node.labels()), node.role(), Node.Availability.ACTIVE),
-        NodeDescription.UNKNOWN.withHostname(node.name()),
-        new NodeStatus(NodeState.UNKNOWN, "not seen yet", address, options.time().now()),
-        node.role(),
-        node.role() == NodeRole.MANAGER
-            ? new Node.ManagerStatus(localNodes.isEmpty(), true, address)
-            : null);
+    NodeSpec spec = NodeSpec.of(node.role()).withLabels(Admission.nodeLabels(node.labels()));
+    Node.ManagerStatus status = new Node.ManagerStatus(localNodes.isEmpty(), true, address);
+    return tx.put(
+            AgentAssembly.newNode(
+                ids().node(), node.name(), spec, address, options.time().now(), status))
+        .id();
   }
 
   private synchronized String nodeAddress() {
@@ -302,18 +332,18 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   /** Whether no manager leads, and one of several may soon. */
   private boolean isBetweenLeaders() {
     return members.size() > 1
-        && members.stream().noneMatch(member -> member.manager.isLeading())
-        && members.stream().anyMatch(member -> member.store.failure().isEmpty());
+        && members.stream().noneMatch(member -> member.manager().isLeading())
+        && members.stream().anyMatch(member -> member.manager().store().failure().isEmpty());
   }
 
   @Override
   public Manager manager() {
-    for (Member member : members) {
-      if (member.manager.isLeading()) {
-        return member.manager;
+    for (ManagerAssembly member : members) {
+      if (member.manager().isLeading()) {
+        return member.manager();
       }
     }
-    return members.get(0).manager; // refuses by itself, with the reason, if nobody leads
+    return members.get(0).manager(); // refuses by itself, with the reason, if nobody leads
   }
 
   /** Some node may do, and then it is a matter of placement. */
@@ -336,7 +366,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       return members.isEmpty() ? View.EMPTY : manager().store().view();
     }
     return members.stream()
-        .map(member -> member.store.view())
+        .map(member -> member.manager().store().view())
         .max(Comparator.comparingLong(View::revision))
         .orElse(View.EMPTY);
   }
@@ -353,8 +383,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   @Override
   public Map<NodeId, Runtime> runtimes() {
-    return localNodes.values().stream()
-        .collect(Collectors.toMap(node -> node.id, node -> node.runtime));
+    return localNodes.entrySet().stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, node -> node.getValue().runtime));
   }
 
   @Override
@@ -400,16 +430,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             .toArray(CompletableFuture[]::new);
     Closeables.quietly(
         () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
-    localNodes.values().forEach(Closeables::quietly);
+    localNodes.values().forEach(node -> Closeables.quietly(node.agent));
     localNodes.clear();
     resources.close();
   }
 
-  /** Leads the nodes of this JVM to whichever manager leads now. */
-  private final class LeaderOfThisJvm implements Managers {
-    @Override
-    public Link connect(Consumer<ToNode> receiver, Runnable onClose) {
-      return new LocalManagers(manager().dispatcher()).connect(receiver, onClose);
-    }
-  }
+  private record LocalNode(NodeOptions options, String address, Runtime runtime, Agent agent) {}
 }

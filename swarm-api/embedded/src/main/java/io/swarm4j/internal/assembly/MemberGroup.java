@@ -1,5 +1,6 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Waiting;
@@ -16,14 +17,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The managers of this JVM, which end together: one after the other, each would lead for a moment.
  */
-record MemberGroup(EngineOptions options, List<Member> members) implements AutoCloseable {
+record MemberGroup(EngineOptions options, List<ManagerAssembly> members) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberGroup.class);
   private static final Duration REST_LIMIT = Duration.ofSeconds(2);
 
   @Override
   public void close() {
     if (options.time() instanceof VirtualTime) {
-      List<Member> reversed = new ArrayList<>(members);
+      List<ManagerAssembly> reversed = new ArrayList<>(members);
       java.util.Collections.reverse(reversed);
       reversed.forEach(Closeables::quietly);
       return;
@@ -31,7 +32,7 @@ record MemberGroup(EngineOptions options, List<Member> members) implements AutoC
     rest();
     ThreadFactory threads = options.time().newThreads("swarm-" + options.name() + "-close");
     List<Thread> closing = new ArrayList<>();
-    for (Member member : members) {
+    for (ManagerAssembly member : members) {
       Thread thread = threads.newThread(() -> Closeables.quietly(member));
       thread.start();
       closing.add(thread);
@@ -45,7 +46,7 @@ record MemberGroup(EngineOptions options, List<Member> members) implements AutoC
   private void rest() {
     CompletableFuture<?>[] resting =
         members.stream()
-            .map(member -> member.manager.rest().toCompletableFuture())
+            .map(member -> member.manager().rest().toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     try {
       new Waiting(options.time()).join(CompletableFuture.allOf(resting), REST_LIMIT);

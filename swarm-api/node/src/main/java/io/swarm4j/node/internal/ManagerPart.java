@@ -4,11 +4,14 @@ import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.assembly.internal.ManagerRoster;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.assembly.Components;
-import io.swarm4j.internal.assembly.Member;
 import io.swarm4j.internal.network.LeaderNetwork;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
@@ -22,14 +25,11 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dns.Discovery;
-import io.swarm4j.node.internal.forwarding.AppliedRequestIds;
-import io.swarm4j.node.internal.forwarding.ForwardedWrites;
-import io.swarm4j.node.internal.forwarding.Forwarder;
+import io.swarm4j.node.internal.forwarding.GrpcLeaderLink;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.forwarding.ReadBarrier;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
-import io.swarm4j.node.internal.membership.ManagerRoster;
 import io.swarm4j.node.internal.pki.AutolockReconciler;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
@@ -58,8 +58,8 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -84,8 +84,9 @@ public final class ManagerPart implements AutoCloseable {
   private final ManagerNetwork network;
   private final BlockingWork work;
   private final Manager manager;
-  private final ForwardedWrites forwarded = new ForwardedWrites();
-  private final AppliedRequestIds carriedOut = new AppliedRequestIds();
+  private final ManagerAssembly assembly;
+  private final ReadBarrier reads;
+  private final LeaderCalls calls;
   private final EarlyCalls early;
   private final JoinService admissions;
   private final SessionCalls sessions;
@@ -93,7 +94,7 @@ public final class ManagerPart implements AutoCloseable {
   private final Consumer<FromManager> toSelf;
   private final CompletableFuture<@Nullable Void> leads = new CompletableFuture<>();
   private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
-  private volatile @Nullable Forwarder forwarder;
+
   private HostPort address;
 
   /**
@@ -111,10 +112,12 @@ public final class ManagerPart implements AutoCloseable {
       ManagerGroup group,
       String incarnation,
       AuditTrail audit,
+      LeaderCalls calls,
       @Nullable HostDataPlane machine,
       Consumer<FromManager> toSelf) {
     this.settings = settings;
     this.audit = audit;
+    this.calls = calls;
     this.own = own;
     this.group = group;
     this.toSelf = toSelf;
@@ -123,25 +126,22 @@ public final class ManagerPart implements AutoCloseable {
     String name = settings.hostname();
     String thread = "swarm-" + name + "-manager";
     network = resources.own(newNetwork(machine));
-    List<Reconciler> components = new ArrayList<>();
-    components.add(forwarded);
-    components.add(new ManagerRoster(self, this::whereabouts, group::answering));
-    components.add(new RoleChanges(group::remove));
-    components.add(new RootChange(this::askToRenew));
-    components.addAll(Components.of(network.allocation(), settings.placement()));
-    manager =
-        new Manager(
-            settings.time().newLoop(thread),
-            settings.time().newChance(),
-            group.log(),
-            network,
-            components);
-    resources.own(new Member(manager, settings.time(), thread));
+    List<Reconciler> first =
+        List.of(
+            new ManagerRoster(this::observe),
+            new RoleChanges(group::remove),
+            new RootChange(this::askToRenew));
+    assembly =
+        resources.own(
+            Components.manager(
+                thread, settings.time(), group.log(), network, settings.placement(), first));
+    manager = assembly.manager();
+    reads = new ReadBarrier(manager, this::barrier);
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
     group.admitBy(manager);
-    network.follow(manager);
+
     manager.store().onLeadership(new FirstLeadership());
-    manager.store().onCommit(carriedOut::committed);
+
     manager.store().onCommit(this::committed);
     work =
         resources.own(
@@ -191,7 +191,7 @@ public final class ManagerPart implements AutoCloseable {
                     manager,
                     group,
                     early,
-                    forwarded,
+                    assembly,
                     admissions,
                     sessions,
                     names,
@@ -262,21 +262,34 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().view();
   }
 
-  /** Takes requests to the leader while this manager does not lead. */
-  Forwarder forwarder(LeaderCalls calls, LeaderStreams streams, ManagerClient client) {
-    AuditCalls audits = new AuditCalls(client, self, () -> audit.part(settings.hostname()));
-    Forwarder fresh =
-        new Forwarder(
-            manager,
-            carriedOut,
-            this::isOnlyManager,
-            resources.own(new ReadBarrier(manager, this::barrier)),
-            calls,
-            streams,
-            audits,
-            settings.time().newChance());
-    forwarder = fresh;
-    return fresh;
+  /** The facade's access to this manager; once, after {@link #listen}. */
+  ManagerBackend backend(Runtime runtime, ManagerClient client) {
+    resources.own(reads); // closed first: its readers wait for the manager's loop
+    return new ManagerBackend(
+        this,
+        runtime,
+        assembly.forwardOver(new GrpcLeaderLink(calls), settings.time().newChance()),
+        new LeaderStreams(client, this::leader),
+        new AuditCalls(client, self, () -> audit.part(settings.hostname())),
+        new Waiting(settings.time()));
+  }
+
+  /** Completes once this manager has every change that was confirmed before the call. */
+  CompletionStage<Void> caughtUp() {
+    return manager.isLeading() && isOnlyManager()
+        ? CompletableFuture.completedFuture(null)
+        : reads.caughtUp();
+  }
+
+  /** A follower is reachable if it has a session and its copy of the log answers. */
+  private Node.ManagerStatus observe(Node node) {
+    if (node.id().equals(self)) {
+      return new Node.ManagerStatus(true, true, address.toString(), group.address().toString());
+    }
+    Node.ManagerStatus known = Objects.requireNonNull(node.manager());
+    boolean reachable =
+        node.status().state() == Node.NodeState.READY && group.answering().contains(node.id());
+    return new Node.ManagerStatus(false, reachable, known.address(), known.raft());
   }
 
   /** The only manager is answered by itself, even while it still reads its own log. */
@@ -428,10 +441,6 @@ public final class ManagerPart implements AutoCloseable {
       leads.complete(null);
       early.look();
       diskLock.caughtUp();
-      Forwarder waiting = forwarder;
-      if (waiting != null) {
-        waiting.leads();
-      }
     }
 
     @Override
@@ -442,9 +451,9 @@ public final class ManagerPart implements AutoCloseable {
     @Override
     public void termBegan() {
       String address = leader();
-      Forwarder waiting = forwarder;
-      if (waiting != null) {
-        waiting.ledBy(address);
+      reads.retry();
+      if (address != null) {
+        calls.ledBy(address);
       }
       diskLock.follow(); // a snapshot changes the state without a commit, and is followed by this
       early.look();

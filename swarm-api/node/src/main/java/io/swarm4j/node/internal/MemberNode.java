@@ -6,23 +6,20 @@ import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
-import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
-import io.swarm4j.internal.assembly.ManagerBackend;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
-import io.swarm4j.node.internal.forwarding.Forwarder;
-import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.pki.NodeTls;
@@ -61,12 +58,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -159,19 +156,8 @@ public final class MemberNode implements AutoCloseable {
       resources.own(machine);
     }
     agent =
-        new Agent(
-            own.credentials().identity().node(),
-            address,
-            new CertifiedRuntime(
-                settings.hostname(),
-                settings.engineLabels(),
-                own::describe,
-                machine == null ? null : machine.relay(),
-                runtime),
-            agentLoop,
-            time.newChance(),
-            new Ways(remote),
-            names());
+        new AgentAssembly(identity().node(), address, runtime, this::describe)
+            .agent(agentLoop, time.newChance(), orLocalLeader(remote), names());
     OwnTasks tasks = resources.own(new OwnTasks(agent.node(), address, time));
     agent.tell(tasks);
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
@@ -184,6 +170,27 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new WorkerPart(
                 () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
+  }
+
+  /** Adds the node's name, labels, credentials and relay to what its runtime says. */
+  private NodeDescription describe(NodeDescription said) {
+    Map<String, String> labels = new TreeMap<>(said.engineLabels());
+    labels.putAll(settings.engineLabels());
+    NodeDescription all =
+        said.withHostname(settings.hostname()).withEngineLabels(labels).withTrust(own.describe());
+    return machine == null ? all : all.withRelay(machine.relay());
+  }
+
+  /** Leads to the manager of this process if it leads, else over the network. */
+  private Managers orLocalLeader(RemoteManagers remote) {
+    return (receiver, onClose) -> {
+      ManagerPart part = manager;
+      Managers way =
+          part != null && part.manager().isLeading()
+              ? new LocalManagers(part.manager().dispatcher())
+              : remote;
+      return way.connect(receiver, onClose);
+    };
   }
 
   /** The runtime may not be fit for this machine: what is open by then is closed again. */
@@ -244,7 +251,7 @@ public final class MemberNode implements AutoCloseable {
       throw new UnavailableException("this node is closed");
     }
     ManagerPart part =
-        new ManagerPart(settings, own, group, incarnation, audit, machine, this::hear);
+        new ManagerPart(settings, own, group, incarnation, audit, calls, machine, this::hear);
     group.askForKeysBy(calls);
     try {
       part.listen(connections);
@@ -255,12 +262,9 @@ public final class MemberNode implements AutoCloseable {
       throw failed;
     }
     manager = part;
-    Forwarder forwarder = part.forwarder(calls, new LeaderStreams(client, part::leader), client);
-    ManagerBackend backend =
-        new ManagerBackend(
-            part.id(), part.manager(), runtime, forwarder, new Waiting(settings.time()));
+    ManagerBackend backend = part.backend(runtime, client);
     host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
-    followOnceCaughtUp(part, forwarder);
+    followOnceCaughtUp(part);
     return part;
   }
 
@@ -268,15 +272,14 @@ public final class MemberNode implements AutoCloseable {
    * Has the node's data plane go by the manager's state once that is the present one. Before, a
    * manager reads in its log what was: networks that containers have would be taken from them.
    */
-  private void followOnceCaughtUp(ManagerPart part, Forwarder forwarder) {
-    forwarder
-        .caughtUp()
+  private void followOnceCaughtUp(ManagerPart part) {
+    part.caughtUp()
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
                 roles.execute(() -> follow(part));
               } else if (manager == part) {
-                roles.schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part, forwarder));
+                roles.schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
               }
             });
   }
@@ -597,22 +600,5 @@ public final class MemberNode implements AutoCloseable {
     endTasks(limit);
     stopManaging();
     resources.close();
-  }
-
-  /** To the manager of this process if it leads, else over the network. */
-  private final class Ways implements Managers {
-    private final RemoteManagers remote;
-
-    Ways(RemoteManagers remote) {
-      this.remote = remote;
-    }
-
-    @Override
-    public Link connect(Consumer<ToNode> receiver, Runnable closed) {
-      ManagerPart part = manager;
-      return part != null && part.manager().isLeading()
-          ? new LocalManagers(part.manager().dispatcher()).connect(receiver, closed)
-          : remote.connect(receiver, closed);
-    }
   }
 }

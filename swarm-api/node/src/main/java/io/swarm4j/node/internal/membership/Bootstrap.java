@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.membership;
 
+import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.model.Authority;
@@ -9,11 +10,8 @@ import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
-import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.AddressPlan;
@@ -119,13 +117,12 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
 
   /** The record of the first manager. */
   static Node firstNode(NodeId id, NodeSettings settings, String address, ManageRequest api) {
-    return new Node(
+    return AgentAssembly.newNode(
         id,
-        Meta.NEW,
+        settings.hostname(),
         NodeSpec.of(NodeRole.MANAGER),
-        NodeDescription.UNKNOWN.withHostname(settings.hostname()),
-        new NodeStatus(NodeState.UNKNOWN, "not seen yet", address, settings.time().now()),
-        NodeRole.MANAGER,
+        address,
+        settings.time().now(),
         new Node.ManagerStatus(true, true, api.address(), api.raft()));
   }
 }

@@ -1,18 +1,15 @@
 package io.swarm4j.node.internal.membership;
 
+import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.HostNames;
-import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
-import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
@@ -128,15 +125,13 @@ public final class JoinService {
   }
 
   private Node newNode(Transaction tx, JoinRequest request, NodeRole role) {
-    return new Node(
+    return AgentAssembly.newNode(
         manager.control().ids().node(),
-        Meta.NEW,
+        HostNames.require(request.hostname()),
         NodeSpec.of(role).withAvailability(request.availability()),
-        NodeDescription.UNKNOWN.withHostname(HostNames.require(request.hostname())),
-        new NodeStatus(
-            NodeState.UNKNOWN, "not seen yet", AddressPlan.freeNodeAddress(tx), tx.now()),
-        role,
-        role == NodeRole.MANAGER ? new Node.ManagerStatus(false, false, "") : null);
+        AddressPlan.freeNodeAddress(tx),
+        tx.now(),
+        new Node.ManagerStatus(false, false, ""));
   }
 
   /** Gives a member a certificate for the role that it has now. */

@@ -2,6 +2,8 @@ package io.swarm4j.node.internal.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.ServerCallHandler;
+import io.swarm4j.assembly.internal.LeaderLink;
+import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
@@ -13,7 +15,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dns.Discovery;
-import io.swarm4j.node.internal.forwarding.ForwardedWrites;
 import io.swarm4j.node.internal.membership.Departures;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -58,7 +59,7 @@ public record ManagerRpcService(
     Manager manager,
     ManagerGroup group,
     EarlyCalls early,
-    ForwardedWrites forwarded,
+    ManagerAssembly assembly,
     JoinService admissions,
     SessionCalls sessions,
     Discovery names,
@@ -80,9 +81,13 @@ public record ManagerRpcService(
 
   @Override
   public CompletionStage<WriteOutcome> write(WriteRequest request) {
+    LeaderLink.Write write =
+        new LeaderLink.Write(
+            request.base(), request.changes(), request.expected(), request.number());
     return early
         .decided()
-        .thenCompose(now -> manager.control().submit(tx -> forwarded.apply(tx, request)));
+        .thenCompose(now -> assembly.accept(write))
+        .thenApply(outcome -> new WriteOutcome(outcome.committed(), outcome.newest()));
   }
 
   @Override

@@ -1,9 +1,12 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.assembly.internal.LeaderLink.Outcome;
+import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.PortSpec;
@@ -12,8 +15,6 @@ import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.StoreTransaction;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /** A leader that is written to, and requests that other managers ran on the state before. */
 class ForwardedWritesTest {
   private final VirtualTime time = new VirtualTime(11);
-  private final ForwardedWrites forwarded = new ForwardedWrites();
+  private final ForwardedWrites forwarded = new ForwardedWrites(Readmission::holds);
   private final Manager leader =
       new Manager(
           time.newLoop("leader"),
@@ -62,16 +63,16 @@ class ForwardedWritesTest {
     time.settle();
   }
 
-  private WriteRequest requestOn(View base, Consumer<Transaction> work) {
+  private Write requestOn(View base, Consumer<Transaction> work) {
     StoreTransaction tx = new StoreTransaction(base, time.now(), Integer.MAX_VALUE);
     work.accept(tx);
     return Forwarder.write(base, tx, tx.netChanges(), "", ++requests);
   }
 
-  private boolean isCommitted(WriteRequest request) {
+  private boolean isCommitted(Write request) {
     var outcome = leader.control().submit(tx -> forwarded.apply(tx, request)).toCompletableFuture();
     time.settle();
-    WriteOutcome heard = outcome.join();
+    Outcome heard = outcome.join();
     return heard.committed() != null;
   }
 
@@ -177,7 +178,7 @@ class ForwardedWritesTest {
   @Test
   void whatWasCreatedAndDeletedIsNotCreatedAgainByARepeatedRequest() {
     View base = view();
-    WriteRequest request = requestOn(base, secret("key", 1));
+    Write request = requestOn(base, secret("key", 1));
     assertThat(isCommitted(request)).isTrue();
     write(tx -> tx.delete(Objects.requireNonNull(tx.secretNamed("key")).id()));
 

@@ -1,18 +1,10 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
-import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.LeaderLink.Outcome;
+import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.event.AuditReport;
-import io.swarm4j.internal.assembly.ManagerBackend;
-import io.swarm4j.model.Node;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.AuditCalls;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
-import io.swarm4j.node.internal.rpc.LeaderCalls;
-import io.swarm4j.node.internal.rpc.NodeProtocol;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
@@ -23,7 +15,6 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -31,18 +22,18 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Requests on a manager that does not lead: each is run on this manager's copy of the state, and
- * the leader commits what it did. A request that the newest state refuses is refused; one that only
- * an old state refuses is run again, unless the log shows by its number that it was carried out. A
- * manager that comes to lead meanwhile runs by itself what it has not heard of.
+ * Submits requests on any manager: the leader runs them itself, a follower forwards them. A
+ * forwarded request is run on this manager's copy of the state, and the leader commits what it did.
+ * A request that the newest state refuses is refused; one that only an old state refuses is run
+ * again, unless the log shows by its number that it was carried out. A manager that comes to lead
+ * meanwhile runs by itself what it has not heard of.
  */
-public final class Forwarder implements ManagerBackend.Elsewhere {
+public final class Forwarder implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** How often to look whether the copy has caught up. */
@@ -50,65 +41,24 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
 
   private final Manager manager;
   private final AppliedRequestIds carriedOut;
-  private final BooleanSupplier onlyManager;
-  private final ReadBarrier catchingUp;
-  private final LeaderCalls calls;
-  private final LeaderStreams streams;
-  private final AuditCalls audits;
+  private final LeaderLink link;
   private final Chance chance; // of the manager's loop
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // of the manager's loop
   private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /**
-   * Forwards for a manager.
-   *
-   * @param onlyManager whether nobody else could lead
-   * @param catchingUp of this manager's copy of the state
-   * @param chance source of numbers that no other manager uses
-   */
-  public Forwarder(
-      Manager manager,
-      AppliedRequestIds carriedOut,
-      BooleanSupplier onlyManager,
-      ReadBarrier catchingUp,
-      LeaderCalls calls,
-      LeaderStreams streams,
-      AuditCalls audits,
-      Chance chance) {
+  Forwarder(Manager manager, AppliedRequestIds carriedOut, LeaderLink link, Chance chance) {
     this.manager = manager;
     this.carriedOut = carriedOut;
-    this.onlyManager = onlyManager;
-    this.catchingUp = catchingUp;
-    this.calls = calls;
+    this.link = link;
     this.chance = chance;
-    this.streams = streams;
-    this.audits = audits;
   }
 
-  @Override
-  public CompletionStage<Void> caughtUp() {
-    return manager.isLeading() && onlyManager.getAsBoolean()
-        ? CompletableFuture.completedFuture(null)
-        : catchingUp.caughtUp();
-  }
-
-  @Override
-  public NodeStreams streams() {
-    return streams;
-  }
-
-  @Override
-  public CompletionStage<AuditReport> auditReport(Collection<Node> managers, Duration limit) {
-    return audits.ask(managers, limit);
-  }
-
-  /** Answers whoever waits: the manager's loop ends, and no answer would reach them. */
+  /** Fails the requests that wait: the manager's loop ends, and no answer would reach them. */
   @Override
   public void close() {
     closed = true;
     results.forEach(Forwarder::end);
-    streams.close();
   }
 
   private static void end(CompletableFuture<?> result) {
@@ -118,8 +68,29 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
                 + " before you repeat it"));
   }
 
-  @Override
+  /**
+   * Runs a request on the newest state and has the leader commit what it did. Any thread.
+   *
+   * @return what the request returned, objects as they are stored now
+   */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+    return manager.isLeading() ? asLeader(request) : forward(request);
+  }
+
+  /** What has not begun when this manager stops leading goes to the next leader. */
+  private <T> CompletionStage<T> asLeader(Function<Transaction, T> request) {
+    AtomicBoolean begun = new AtomicBoolean();
+    Function<Transaction, T> noted =
+        tx -> {
+          begun.set(true);
+          return request.apply(tx);
+        };
+    Function<Throwable, CompletionStage<T>> otherwise =
+        failure -> begun.get() ? CompletableFuture.failedFuture(failure) : forward(request);
+    return manager.control().submit(noted).exceptionallyCompose(Actor.keep(otherwise));
+  }
+
+  private <T> CompletionStage<T> forward(Function<Transaction, T> request) {
     Attempt<T> attempt = new Attempt<>(request, Actor.current(), manager.loop().now().plus(LIMIT));
     results.add(attempt.result);
     attempt.result.whenComplete((value, failure) -> results.remove(attempt.result));
@@ -132,16 +103,8 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
   }
 
   /** This manager leads now: what others committed before it has seen. On the manager's loop. */
-  public void leads() {
+  void leads() {
     List.copyOf(open).forEach(attempt -> attempt.run(0));
-  }
-
-  /** Somebody leads now; what waits for that goes on. On the manager's loop. */
-  public void ledBy(@Nullable String address) {
-    catchingUp.retry();
-    if (address != null) {
-      calls.ledBy(address);
-    }
   }
 
   /** One request on its way. On the manager's loop. */
@@ -240,11 +203,11 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
      * @param whenCommitted once this manager's copy shows it
      * @param unseen if the copy does not show in time what the leader has confirmed
      */
-    private void send(WriteRequest write, Runnable whenCommitted, Runnable unseen) {
+    private void send(Write write, Runnable whenCommitted, Runnable unseen) {
       int present = tries;
-      CompletionStage<WriteOutcome> asked =
-          calls.call(NodeProtocol.WRITE, write, Duration.between(manager.loop().now(), deadline));
-      call = asked.toCompletableFuture();
+      CompletableFuture<Outcome> asked =
+          link.send(write, Duration.between(manager.loop().now(), deadline));
+      call = asked;
       asked.whenComplete(
           (outcome, failure) ->
               manager
@@ -255,7 +218,7 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
                           return; // it was run again since
                         }
                         if (failure != null) {
-                          fail(GrpcErrors.unwrap(failure));
+                          fail(failure);
                         } else {
                           heard(outcome, whenCommitted, unseen);
                         }
@@ -280,7 +243,7 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
       }
     }
 
-    private void heard(WriteOutcome outcome, Runnable whenCommitted, Runnable unseen) {
+    private void heard(Outcome outcome, Runnable whenCommitted, Runnable unseen) {
       Long committed = outcome.committed();
       if (committed != null) {
         carriedOut.forget(sent);
@@ -319,7 +282,7 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
    * @param changes what the request did in it
    * @param actor on whose behalf; may be empty
    */
-  static WriteRequest write(
+  static Write write(
       View base, StoreTransaction tx, List<Change> changes, String actor, long number) {
     List<Change> puts = changes.stream().filter(change -> change.after() != null).toList();
     List<Change> deletes = changes.stream().filter(change -> change.after() == null).toList();
@@ -338,7 +301,7 @@ public final class Forwarder implements ManagerBackend.Elsewhere {
         Stream.concat(puts.stream(), deletes.stream())
             .map(change -> ForwardedWrites.version(change.before()))
             .toList();
-    return new WriteRequest(base.revision(), entry, versions, number);
+    return new Write(base.revision(), entry, versions, number);
   }
 
   /** An object as it is stored, with the version that the leader gave it. */

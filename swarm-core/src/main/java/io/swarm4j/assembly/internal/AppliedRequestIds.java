@@ -1,14 +1,14 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
 import io.swarm4j.store.Commit;
 import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which of this manager's forwarded requests the log has shown to be carried out. A leader may die
- * between the commit and the answer; the log tells all the same. On the manager's loop only.
+ * The ids of this manager's forwarded requests that the log has applied. A leader may die between
+ * the commit and the answer; the log tells all the same. On the manager's loop only.
  */
-public final class AppliedRequestIds {
+final class AppliedRequestIds {
   private final Map<Long, Boolean> expected = new HashMap<>();
 
   /** Looks out for a request from now on. */
@@ -21,7 +21,7 @@ public final class AppliedRequestIds {
     return Boolean.TRUE.equals(expected.remove(request));
   }
 
-  public void committed(Commit commit) {
+  void committed(Commit commit) {
     for (Long request : commit.requests()) {
       expected.computeIfPresent(request, (number, before) -> true);
     }

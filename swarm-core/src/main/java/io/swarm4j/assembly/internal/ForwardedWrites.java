@@ -1,49 +1,57 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
-import io.swarm4j.internal.admission.Readmission;
+import io.swarm4j.assembly.internal.LeaderLink.Outcome;
+import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
-import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits on the leader what requests did on other managers, if they would do the same here.
+ * The leader's optimistic concurrency check for forwarded writes: commits what a request did on a
+ * follower if it would do the same here.
  *
  * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
- * and on others. Those are taken to be unchanged if nobody has created, deleted or re-specified
- * anything but tasks since: progress of tasks, nodes and roll-outs does not matter. Else a change
- * of one object is judged on the newest state ({@link Readmission}), so that whoever writes through
- * this manager without pause does not keep others from it; with any other request, or if that
- * judgement is no, the other manager catches up and runs the request again.
+ * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
+ * re-specified since: progress of tasks, nodes and roll-outs does not matter. Else a change of one
+ * object is judged on the newest state (readmission), so that a client that writes through this
+ * manager without pause does not keep others from it; with any other request, or if that judgement
+ * is no, the other manager catches up and runs the request again.
  *
  * <p>A request that is sent again because its answer was lost finds its objects changed, and its
  * sender has seen by its number that it was carried out. On the leader's loop only.
  */
-public final class ForwardedWrites implements Reconciler {
+final class ForwardedWrites implements Reconciler {
   /** Revision of the last change of what users specify. */
   private long lastSpecified = Long.MAX_VALUE;
 
   /** Revision in which something but a task was deleted last. */
   private long lastDeleted = Long.MAX_VALUE;
 
+  private final BiPredicate<State, StoreObject> readmission;
+
+  ForwardedWrites(BiPredicate<State, StoreObject> readmission) {
+    this.readmission = readmission;
+  }
+
   /** Puts what a request did into {@code tx}, or refuses all of it. */
-  public WriteOutcome apply(Transaction tx, WriteRequest request) {
+  Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
     if (!writesWhatItRead(tx, request)
         || !(restsOnNewest(tx, request) || isReadmitted(tx, request))) {
-      return new WriteOutcome(null, newest);
+      return new Outcome(null, newest);
     }
     request.changes().puts().forEach(tx::put);
     request.changes().deletes().forEach(tx::delete);
@@ -51,11 +59,11 @@ public final class ForwardedWrites implements Reconciler {
       turn.carries(request.number());
       turn.by(request.changes().authors());
     }
-    return new WriteOutcome(tx.revision(), tx.revision());
+    return new Outcome(tx.revision(), tx.revision());
   }
 
   /** Whether the objects that a request writes are those that it saw. */
-  private static boolean writesWhatItRead(Transaction tx, WriteRequest request) {
+  private static boolean writesWhatItRead(Transaction tx, Write request) {
     int index = 0;
     for (StoreObject put : request.changes().puts()) {
       if (version(tx.object(put.id())) != request.expected().get(index++)) {
@@ -71,23 +79,23 @@ public final class ForwardedWrites implements Reconciler {
   }
 
   /** Whether what users specify is as the request saw it. */
-  private boolean restsOnNewest(Transaction tx, WriteRequest request) {
+  private boolean restsOnNewest(Transaction tx, Write request) {
     return request.base() >= lastSpecified && noneInThisTurn(tx, ForwardedWrites::isSpecified);
   }
 
   /** Whether a request that wrote one object would do the same today. */
-  private boolean isReadmitted(Transaction tx, WriteRequest request) {
+  private boolean isReadmitted(Transaction tx, Write request) {
     List<StoreObject> puts = request.changes().puts();
     if (request.changes().size() != 1 || puts.isEmpty()) {
       return false;
     }
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
-    return (known || isUntouched(tx, request)) && Readmission.holds(tx, made);
+    return (known || isUntouched(tx, request)) && readmission.test(tx, made);
   }
 
   /** Whether an object that is not there was not created and deleted since by the same request. */
-  private boolean isUntouched(Transaction tx, WriteRequest request) {
+  private boolean isUntouched(Transaction tx, Write request) {
     return request.base() >= lastDeleted && noneInThisTurn(tx, ForwardedWrites::isDeleted);
   }
 

@@ -1,4 +1,4 @@
-package io.swarm4j.node.internal;
+package io.swarm4j.assembly.internal;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
@@ -8,29 +8,17 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
+import java.util.function.UnaryOperator;
 
-/** A node's runtime, described with what the node itself adds: name, labels, credentials. */
-record CertifiedRuntime(
-    String hostname,
-    Map<String, String> labels,
-    Supplier<NodeDescription.Trust> trust,
-    NodeDescription.@Nullable Relay relay,
-    Runtime runtime)
+/** A runtime whose description is completed by its node: name, labels, credentials. */
+record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runtime)
     implements Runtime {
 
   @Override
   public NodeDescription describe() {
-    NodeDescription said = runtime.describe();
-    Map<String, String> all = new TreeMap<>(said.engineLabels());
-    all.putAll(labels);
-    NodeDescription own = said.withHostname(hostname).withEngineLabels(all).withTrust(trust.get());
-    return relay == null ? own : own.withRelay(relay);
+    return completion.apply(runtime.describe());
   }
 
   @Override

@@ -1,10 +1,10 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.event.AuditTrail;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -14,11 +14,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.AuditCalls;
-import io.swarm4j.node.internal.rpc.GrpcEventLoops;
-import io.swarm4j.node.internal.rpc.KnownManagers;
-import io.swarm4j.node.internal.rpc.LeaderCalls;
-import io.swarm4j.node.internal.rpc.ManagerClient;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
@@ -28,9 +24,9 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -47,36 +43,26 @@ class ForwarderTest {
   private final Loop loop = time.newLoop("manager");
   private final Manager manager =
       new Manager(loop, time.newChance(), new Follower(), EndpointGate.OPEN, List.of());
-  private final GrpcEventLoops loops = new GrpcEventLoops("test-net", new RealTime());
-  private final ManagerClient client =
-      new ManagerClient(
-          () -> {
-            throw new UnavailableException("no way out");
-          },
-          loops,
-          "x");
+  private final List<LeaderLink.Write> sent = new ArrayList<>();
   private final AppliedRequestIds carriedOut = new AppliedRequestIds();
   private final AtomicInteger runs = new AtomicInteger();
   private final Forwarder forwarder = forwarder(manager);
 
   private Forwarder forwarder(Manager follower) {
-    return new Forwarder(
-        follower,
-        carriedOut,
-        () -> false,
-        new ReadBarrier(follower, () -> CompletableFuture.completedFuture(null)),
-        new LeaderCalls(
-            client, new KnownManagers(List.of("127.0.0.1:1"), news -> {}), loop, time.newChance()),
-        new LeaderStreams(client, () -> null),
-        new AuditCalls(client, new NodeId(3, 4), () -> new AuditTrail(time.now()).part("m1")),
-        Chance.seeded(SEED));
+    LeaderLink unanswered =
+        (write, limit) -> {
+          sent.add(write);
+          CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
+          loop.schedule(
+              limit, () -> answer.completeExceptionally(new UnavailableException("no way out")));
+          return answer;
+        };
+    return new Forwarder(follower, carriedOut, unanswered, Chance.seeded(SEED));
   }
 
   @AfterEach
   void close() {
     forwarder.close();
-    client.close();
-    loops.close();
   }
 
   private CompletableFuture<Node> write() {
@@ -164,6 +150,53 @@ class ForwarderTest {
     assertThat(written).isCompletedWithValueMatching(node -> node.id().equals(new NodeId(1, 2)));
     time.advance(LONG);
     assertThat(runs).as("here, and as the leader").hasValue(2);
+  }
+
+  @Test
+  void aRequestThatALeaderRefusesBeforeItHasBegunGoesToTheNextInItsUsersName() {
+    List<MemoryLog> logs = MemoryLog.group(2);
+    Manager leader = follower("leader", logs.get(0));
+    leader.open();
+    follower("heir", logs.get(1)).open();
+    time.settle();
+    leader.loop().execute(leader.store()::close);
+    assertThat(leader.isLeading()).isTrue();
+
+    var unused = Actor.as("ann", () -> write(forwarder(leader)));
+    time.settle();
+
+    assertThat(sent)
+        .singleElement()
+        .satisfies(
+            write ->
+                assertThat(write.changes().authors())
+                    .map(Object::toString)
+                    .singleElement()
+                    .asString()
+                    .contains("ann"));
+  }
+
+  @Test
+  void aRequestThatHasFailedOnTheLeaderIsNotTriedAgain() {
+    Manager leader = follower("leader", MemoryLog.single());
+    leader.open();
+    time.settle();
+
+    CompletionStage<String> answer =
+        forwarder(leader)
+            .submit(
+                tx -> {
+                  runs.incrementAndGet();
+                  throw new ConflictException("the name is taken");
+                });
+    time.advance(LONG);
+
+    assertThat(runs).hasValue(1);
+    assertThat(sent).isEmpty();
+    assertThat(answer)
+        .failsWithin(Duration.ZERO)
+        .withThrowableThat()
+        .withCauseInstanceOf(ConflictException.class);
   }
 
   private Manager follower(String name, Log log) {

@@ -1,0 +1,91 @@
+package io.swarm4j.node.internal;
+
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.event.AuditReport;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.node.internal.forwarding.LeaderStreams;
+import io.swarm4j.node.internal.rpc.AuditCalls;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/**
+ * The facade's access to one manager of many: reads its own copy of the state, and hands writes to
+ * the leader, wherever that is.
+ */
+record ManagerBackend(
+    ManagerPart part,
+    Runtime runtime,
+    Forwarder forwarder,
+    LeaderStreams leaderStreams,
+    AuditCalls audits,
+    Waiting waiting)
+    implements StateAccess, NodeAccess {
+  @Override
+  public Manager manager() {
+    return part.manager();
+  }
+
+  @Override
+  public View view() {
+    waiting.join(caughtUp());
+    return known();
+  }
+
+  @Override
+  public CompletionStage<?> caughtUp() {
+    return part.caughtUp(); // a leader may have been replaced without knowing it yet
+  }
+
+  @Override
+  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+    return forwarder.submit(request);
+  }
+
+  /** The commands of other nodes are not known here. */
+  @Override
+  public List<Fault> unanswerable(State state, ContainerSpec spec) {
+    return state.nodes().size() == 1 ? runtime.unanswerable(spec) : List.of();
+  }
+
+  @Override
+  public NodeStreams streams() {
+    return manager().isLeading() ? manager().dispatcher().streams() : leaderStreams;
+  }
+
+  @Override
+  public Optional<CompletionStage<AuditReport>> auditReport(Duration limit) {
+    List<Node> managers =
+        known().nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).toList();
+    return Optional.of(audits.ask(managers, limit));
+  }
+
+  @Override
+  public Map<NodeId, Runtime> runtimes() {
+    return Map.of(part.id(), runtime);
+  }
+
+  /** Ends what was opened through the facade; the node owns all else. */
+  @Override
+  public void close(Host facade, Duration limit) {
+    facade.release();
+    forwarder.close();
+    leaderStreams.close();
+  }
+}

@@ -1,0 +1,33 @@
+package io.swarm4j.node.internal.forwarding;
+
+import io.swarm4j.assembly.internal.LeaderLink;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.node.internal.rpc.LeaderCalls;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
+import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Carries forwarded writes to the leader by the node protocol. */
+public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
+  @Override
+  public CompletableFuture<LeaderLink.Outcome> send(Write write, Duration limit) {
+    WriteRequest request =
+        new WriteRequest(write.base(), write.changes(), write.expected(), write.number());
+    CompletionStage<WriteOutcome> call = calls.call(NodeProtocol.WRITE, request, limit);
+    CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
+    call.whenComplete(
+        (outcome, failure) -> {
+          if (failure == null) {
+            answer.complete(new LeaderLink.Outcome(outcome.committed(), outcome.newest()));
+          } else {
+            answer.completeExceptionally(GrpcErrors.unwrap(failure));
+          }
+        });
+    var unused =
+        answer.whenComplete((outcome, failure) -> call.toCompletableFuture().cancel(false));
+    return answer;
+  }
+}

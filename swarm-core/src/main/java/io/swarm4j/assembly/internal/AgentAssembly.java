@@ -1,0 +1,53 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.ManagerStatus;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import java.time.Instant;
+import java.util.function.UnaryOperator;
+
+/**
+ * A complete agent: the runtime that it drives, and its link to the leader.
+ *
+ * @param id of its node
+ * @param address where the node's tasks are reached
+ * @param description completes what the runtime says of the node
+ */
+public record AgentAssembly(
+    NodeId id, String address, Runtime runtime, UnaryOperator<NodeDescription> description) {
+  /** Wires the agent; it begins when it is started. */
+  public Agent agent(Loop loop, Chance chance, Managers managers, NameResolver names) {
+    return new Agent(
+        id, address, new DescribedRuntime(description, runtime), loop, chance, managers, names);
+  }
+
+  /** The record of a node whose agent has not reported yet. */
+  public static Node newNode(
+      NodeId id,
+      String hostname,
+      NodeSpec spec,
+      String address,
+      Instant now,
+      ManagerStatus asManager) {
+    return new Node(
+        id,
+        Meta.NEW,
+        spec,
+        NodeDescription.UNKNOWN.withHostname(hostname),
+        new NodeStatus(NodeState.UNKNOWN, "not seen yet", address, now),
+        spec.role(),
+        spec.role() == NodeRole.MANAGER ? asManager : null);
+  }
+}
