@@ -49,7 +49,22 @@ public final class Scenarios {
         flappingNode(),
         rescheduleStorm(),
         addressExhaustion(),
-        roleChanges());
+        roleChanges(),
+        forwarded(anything()),
+        forwarded(operations()));
+  }
+
+  /** The same story with users who ask all managers in turn, so that followers forward writes. */
+  private static Scenario forwarded(Scenario story) {
+    return new Scenario(
+        "forwarded-" + story.name(),
+        story.description() + ", with writes through followers",
+        story.swarm(),
+        (plan, chance) -> {
+          plan.at(
+              Duration.ZERO, "users ask all managers in turn", c -> c.requests().useAllManagers());
+          story.author().accept(plan, chance);
+        });
   }
 
   private static Duration seconds(long seconds) {
