@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a service should be, what it is, why the two differ, and what the swarm does about it.
- * {@link Services#await} uses the same account.
+ * A status report of a service: its desired state, its actual state, why they differ, and what the
+ * swarm does about it. {@link Services#await} uses the same account.
  *
  * @param service the service
  * @param standing how far it is from what its spec says

@@ -10,7 +10,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends those tasks of a node that may not go on while it hears of no manager.
+ * Self-fencing: stops the tasks of a node that must not keep running while it has no contact with a
+ * manager.
  *
  * <p>What counts is when the node last asked something that was answered, so that no manager has
  * heard of the node later than that without the node knowing. A limit below two heartbeats counts

@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Labels of a node that say what services get of it. */
+/** The well-known node labels that control scheduling: pool, reserved resources and overcommit. */
 public final class NodeLabels {
   /**
    * Name of the pool that a node belongs to. It takes tasks only of services that have a constraint
@@ -32,7 +32,7 @@ public final class NodeLabels {
   private NodeLabels() {}
 
   /**
-   * Checks labels that somebody gives a node. What is stored is not checked: earlier versions take
+   * Checks labels that a user gives a node. What is stored is not checked: earlier versions take
    * any value.
    *
    * @throws InvalidSpecException with each of these labels whose value has no meaning

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Services whose tasks have to be near each other, of which one is placed: whichever comes first
- * chooses a place that has room for the others, too.
+ * A group of services whose tasks must be co-located; the first to be scheduled chooses a place
+ * that has room for the others, too.
  */
 final class AffinityGroup {
   private final ClusterModel model;

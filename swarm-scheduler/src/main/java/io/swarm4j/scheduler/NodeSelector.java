@@ -1,6 +1,6 @@
 package io.swarm4j.scheduler;
 
-/** Finds nodes for tasks of one group, one after the other, best first. */
+/** Selects nodes for the tasks of one group, one after the other, best first. */
 interface NodeSelector {
 
   /**

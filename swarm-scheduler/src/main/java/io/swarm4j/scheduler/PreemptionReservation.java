@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Shows a node to the scheduler as paused while tasks end there to make room for a more important
- * one. Else less important tasks, their own successors among them, would take that room piece by
- * piece, and be ended in turn, for ever.
+ * Reserves a node during preemption: the scheduler sees it as paused while tasks end there to make
+ * room for one of higher priority. Else less important tasks, their own successors among them,
+ * would take that room piece by piece, and be ended in turn, for ever.
  */
 final class PreemptionReservation {
   private final ClusterModel model;

@@ -6,7 +6,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import org.jspecify.annotations.Nullable;
 
-/** What a task means to the scheduler, in the order in which a task passes through. */
+/** The scheduling state of a task, in the order of its lifecycle. */
 final class SchedulingState {
   /** Nothing: not allocated yet, ended, or not wanted before it was placed. */
   static final int NONE = 0;

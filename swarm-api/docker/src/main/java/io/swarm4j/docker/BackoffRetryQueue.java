@@ -20,10 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls of one kind about containers that outlast what goes wrong with their engine: they are
- * repeated, ever less often, and must be such that a repetition does no harm. A call that waits
- * holds no thread, and only so many are under way at a time, however many containers an engine that
- * hangs has. Thread-safe; nothing blocks.
+ * A queue of idempotent container calls that are retried with exponential backoff while their
+ * engine fails. A call that waits holds no thread, and only so many are under way at a time,
+ * however many containers an engine that hangs has. Thread-safe; nothing blocks.
  */
 final class BackoffRetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger(BackoffRetryQueue.class);
@@ -85,7 +84,7 @@ final class BackoffRetryQueue {
     return call.answer;
   }
 
-  /** The engine is in reach again: what was held back for that goes on. */
+  /** The engine is reachable again: the calls that were held back continue. */
   void tryNow() {
     loop.execute(this::pump);
   }

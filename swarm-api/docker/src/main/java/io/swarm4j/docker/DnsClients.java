@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The containers that ask the name server of a node with the kernel's data plane. */
+/** Identifies the containers that query the DNS server of a node with the kernel's data plane. */
 record DnsClients(NodeId node, Supplier<View> states, KernelNode kernel) implements Askers {
 
   @Override

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One request of the Engine API after which both sides talk freely: the input of a command goes
- * out, its two outputs come back in frames, or as they are where it has a terminal.
+ * A hijacked connection to the Engine API, for exec and attach: standard input goes out, and the
+ * two outputs come back multiplexed, or raw with a terminal.
  */
 final class HijackedStream implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HijackedStream.class);

@@ -37,7 +37,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parts of a {@link KernelDocker} from one start of its node to the end. Thread-safe. */
+/**
+ * The resources of a {@link KernelDocker} between the start of its node and its stop. Thread-safe.
+ */
 final class KernelPlaneSession {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
   private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);

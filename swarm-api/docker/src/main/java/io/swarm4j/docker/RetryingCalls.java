@@ -11,8 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls of the engine that outlast its outages: they are repeated until there is an answer, so they
- * must be such that a repetition does no harm. Blocks; ends when interrupted.
+ * Retries idempotent calls of the Docker Engine until it answers. Blocks; ends when interrupted.
  */
 final class RetryingCalls {
   private static final Logger LOG = LoggerFactory.getLogger(RetryingCalls.class);

@@ -8,7 +8,7 @@ import io.swarm4j.store.State;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Subnets, addresses and published ports have one holder each, and every holder lives. */
+/** The invariant that each subnet, address and published port has one owner, which exists. */
 final class AllocationsAreUnique implements Invariant {
   private @Nullable AllocationAudit audit;
 

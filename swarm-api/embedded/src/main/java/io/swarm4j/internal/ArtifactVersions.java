@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Refuses to start with artifacts of this library in several versions, which would fail somewhere,
- * some time. Jars tell their versions; folders of classes, as a build has them, tell none.
+ * Checks that all artifacts of this library on the class path have the same version. Jars tell
+ * their versions; folders of classes, as a build has them, tell none.
  */
 public final class ArtifactVersions {
   private static final List<String> ARTIFACTS =
@@ -87,7 +87,7 @@ public final class ArtifactVersions {
         versions.add(properties.getProperty("version", "unknown"));
       }
     } catch (IOException unreadable) {
-      return versions; // then nobody can tell, and the classes are what counts
+      return versions; // then the version is unknown, and the classes are what counts
     }
     return versions;
   }

@@ -11,8 +11,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the engine's results to its users: what they have follow on one runs on a thread that may
- * block, and never on a loop, where it would hold up the whole swarm.
+ * Completes the futures that users get on threads that may block, never on an event loop.
  *
  * <p>One thread serves many results; where it is held up while others wait, another joins it.
  */

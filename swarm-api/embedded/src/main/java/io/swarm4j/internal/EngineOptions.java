@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the builder of a swarm was told. */
+/** The options of a swarm, as set on its builder. */
 @RecordBuilder
 public record EngineOptions(
     String name,

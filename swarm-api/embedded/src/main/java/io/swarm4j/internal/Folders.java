@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Folders and files that nobody else may look into. */
+/** Creates and measures directories and files that only their owner may read. */
 public final class Folders {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
@@ -58,7 +58,7 @@ public final class Folders {
   /**
    * Writes a file that has owner and permission bits as soon as it has content.
    *
-   * @throws IOException also if it shall belong to somebody else, which only root can bring about
+   * @throws IOException also if it shall belong to another user, which only root can bring about
    */
   public static void write(Path file, byte[] content, FileTarget target) throws IOException {
     Path parent = file.getParent();
@@ -86,7 +86,7 @@ public final class Folders {
     }
   }
 
-  /** Gives a file away; id 0 stands for whoever runs this JVM, as all tasks do. */
+  /** Gives a file away; id 0 stands for the user who runs this JVM, as all tasks do. */
   private static void own(Path file, String attribute, String id) throws IOException {
     int present = (int) Files.getAttribute(file, attribute);
     if (id.equals("0") || id.equals(Integer.toString(present))) {

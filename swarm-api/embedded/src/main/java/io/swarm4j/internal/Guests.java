@@ -28,8 +28,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Containers that a client of a node's engine makes by itself, and wants on networks of the swarm.
- * In the swarm's state a service stands for each, whose task holds its addresses for as long as the
+ * Network attachments of standalone containers, which a client creates on a node's engine. In the
+ * swarm's state a service stands for each, whose task holds its addresses for as long as the
  * container is there, and a further one for each network that it is connected to later. A command
  * in that task turns a request for the container into one that the node's engine understands,
  * unless it is {@link #CONNECT} or {@link #DISCONNECT}.

@@ -20,7 +20,7 @@ import io.swarm4j.time.Ids;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The whole engine, as a simulated swarm needs it. */
+/** Supplies the simulator with the production reconcilers, admission rules and invariants. */
 public final class SimulatedEngine implements SimulatedParts {
   /** Room for a million tasks, and no part of the pools of overlays. */
   private static final String INGRESS = "172.16.0.0/12";

@@ -4,8 +4,8 @@ import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 
 /**
- * Does work that must come to its end whoever asks for it: on a thread of its own, which nobody
- * interrupts, and which may wait for the caller's thread to become free.
+ * Runs work to completion on a thread of its own, even if the caller is interrupted; the work may
+ * wait for the caller's thread to become free.
  */
 public final class Uninterruptibly {
   private Uninterruptibly() {}

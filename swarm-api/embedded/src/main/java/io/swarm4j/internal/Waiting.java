@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for stages: by blocking in real time, by letting time pass in virtual time. */
+/** Awaits futures: by blocking in real time, by advancing the clock in virtual time. */
 public record Waiting(Time time) {
   private static final Duration LONGEST = Duration.ofMinutes(1);
 

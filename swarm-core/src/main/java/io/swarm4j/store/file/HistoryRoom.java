@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the history out of snapshots on a disk that runs full, so that what is left of it serves
- * commits.
+ * A disk space guard that leaves the history out of snapshots when the disk runs full, so that the
+ * rest serves commits.
  */
 @Internal
 public final class HistoryRoom {

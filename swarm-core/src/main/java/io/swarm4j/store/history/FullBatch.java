@@ -4,7 +4,10 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Steps that are packed once, by the first thread that asks for them. Thread-safe. */
+/**
+ * A sealed batch of history entries, compressed lazily by the first thread that needs it.
+ * Thread-safe.
+ */
 final class FullBatch {
   private final int weight;
   private final Instant at;

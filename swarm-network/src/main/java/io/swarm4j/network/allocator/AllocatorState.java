@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything that an {@link Allocator} knows while it leads: who holds what, and what is to do. */
+/**
+ * The in-memory state of an {@link Allocator} on the leader: the owners of subnets, addresses and
+ * ports, and pending work.
+ */
 final class AllocatorState {
   private static final Logger LOG = LoggerFactory.getLogger(Allocator.class);
 
@@ -111,7 +114,7 @@ final class AllocatorState {
     return services;
   }
 
-  /** Takes note of a change, whoever made it. */
+  /** Takes note of a change, from any source. */
   void absorb(Change change, Transaction tx) {
     StoreObject latest = change.latest();
     if (latest instanceof Task) {

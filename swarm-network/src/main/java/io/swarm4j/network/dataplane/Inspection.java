@@ -3,7 +3,7 @@ package io.swarm4j.network.dataplane;
 import java.util.List;
 
 /**
- * How what runs compares with what the state intends.
+ * The result of a drift check: the differences between a data plane and its desired state.
  *
  * @param intended the revision of the state that it was compared with
  * @param applied the revision that was in force

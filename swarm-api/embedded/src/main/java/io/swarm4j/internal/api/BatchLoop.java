@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where watchers are called that take changes in batches, so that the others do not wait for them.
- * A swarm without such watchers has no thread for them. Thread-safe.
+ * The lazily started event loop of watchers that take changes in batches, so that they do not delay
+ * other watchers. Thread-safe.
  */
 public final class BatchLoop implements AutoCloseable {
   private final Time time;

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Configs through the leader. */
+/** Implements {@link Configs} as transactions on the leader. */
 public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implements Configs {
 
   public ConfigsApi(Host engine) {

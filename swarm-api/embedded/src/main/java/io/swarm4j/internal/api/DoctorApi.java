@@ -6,7 +6,7 @@ import io.swarm4j.internal.Host;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@link Doctor} on a swarm. */
+/** Implements {@link Doctor} on the data plane of this process. */
 public record DoctorApi(Host host) implements Doctor {
 
   @Override

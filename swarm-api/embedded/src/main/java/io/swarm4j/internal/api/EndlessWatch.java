@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A watch that goes on with the present state when changes are no longer to be had: because it was
- * too slow, or because its manager has caught up from a snapshot. Thread-safe.
+ * A watch that resubscribes at the present revision after a gap: when it was too slow, or its
+ * manager has installed a snapshot. Thread-safe.
  */
 public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   private final StateAccess state;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * The volumes of a node, of which those that its tasks have cannot be removed.
+ * A node's volumes, with a guard against removing those that its tasks use.
  *
  * @param volumes as the node's runtime keeps them
  */

@@ -26,7 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Jobs through the leader. */
+/** Implements {@link Jobs} as transactions on the leader. */
 public record JobsApi(Host engine) implements Jobs {
 
   @Override

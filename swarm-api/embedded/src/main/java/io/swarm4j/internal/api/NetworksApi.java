@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Networks through the leader. */
+/** Implements {@link Networks} as transactions on the leader. */
 public record NetworksApi(Host engine) implements Networks {
   private static final Logger LOG = LoggerFactory.getLogger(NetworksApi.class);
 
@@ -91,7 +91,7 @@ public record NetworksApi(Host engine) implements Networks {
     return Lookup.network(state, network);
   }
 
-  /** A network that each node has and nobody has created; null if that is not it. */
+  /** A network that is predefined on each node; null if that is not it. */
   private static @Nullable Network builtIn(State state, String network) {
     Network found = NetworkLookup.find(state, network);
     return found == null || state.network(found.id()) != null ? null : found;

@@ -35,7 +35,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes through the leader, and those of this JVM in person. */
+/**
+ * Implements {@link Nodes}: changes node objects on the leader, and starts and halts the nodes of
+ * this JVM.
+ */
 public record NodesApi(Host engine) implements Nodes {
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
 

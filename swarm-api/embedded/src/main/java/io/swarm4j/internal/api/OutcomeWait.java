@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until each of some services has an outcome, all at the same moment. Looks whenever
- * something changes, and when time alone may have decided; runs on the loop for watchers.
+ * Waits until several services have an outcome at the same revision. Looks whenever something
+ * changes, and when time alone may have decided; runs on the loop for watchers.
  */
 final class OutcomeWait {
   /** How soon ports that are not open are looked at again. */

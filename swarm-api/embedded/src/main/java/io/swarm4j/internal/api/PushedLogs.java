@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls a receiver that may block, on threads of its own, with lines asked for a few ahead. */
+/**
+ * A push subscription to task logs: calls a receiver that may block on a worker thread, with
+ * bounded prefetch.
+ */
 final class PushedLogs implements LogReceiver, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PushedLogs.class);
 

@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Lines that wait to be taken by their reader; no more than a few are asked for ahead. */
+/** A pull subscription to task logs: a queue of lines with bounded prefetch. */
 final class QueuedLogs implements Logs, LogReceiver {
   static final int AHEAD = 2048;
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** Rebalancing through the leader. */
+/** Implements {@link Rebalance} as transactions on the leader. */
 public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override

@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Judges how far a new version of a secret or config has come. */
+/** Computes the progress of the rotation of a secret or config. */
 final class Rotations {
   private Rotations() {}
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Secrets through the leader. */
+/** Implements {@link Secrets} as transactions on the leader. */
 public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implements Secrets {
 
   public SecretsApi(Host engine) {

@@ -43,7 +43,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services through the leader.
+ * Implements {@link Services} as transactions on the leader.
  *
  * @param notesRepeats whether an update without a change is noted, which gives the service another
  *     version; see {@link Service#repeated}

@@ -40,7 +40,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** One deployment of a stack inside its transaction: all of it, or a list of faults. */
+/** The atomic deployment of a stack in one transaction: all of it, or a list of faults. */
 final class StackDeployment {
   private final Transaction tx;
   private final Ids ids;

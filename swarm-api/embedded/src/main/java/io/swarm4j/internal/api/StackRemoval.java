@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The removal of a stack: its services at once; its networks, secrets and configs when their tasks
- * have ended, unless somebody else uses them, or the stack has been deployed again meanwhile.
+ * have ended, unless other services use them or the stack was deployed again.
  *
  * @param services those whose tasks must end first, some of which an earlier removal may have left
  * @param rest what there was besides when the removal began

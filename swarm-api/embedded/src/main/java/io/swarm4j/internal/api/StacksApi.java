@@ -40,7 +40,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Stacks through the leader; each deployment is one transaction. */
+/** Implements {@link Stacks}; each deployment is one transaction on the leader. */
 public record StacksApi(Host engine) implements Stacks {
   private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(1);
 

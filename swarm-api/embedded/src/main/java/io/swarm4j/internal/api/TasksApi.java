@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Tasks of the committed state, and the way into those that run. */
+/** Implements {@link Tasks}: reads the committed state, and opens streams to running tasks. */
 public record TasksApi(Host engine) implements Tasks {
 
   @Override

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What secrets and configs have in common: names with versions, users, rotation.
+ * The common implementation of secrets and configs: versions, users and rotation.
  *
  * @param <T> the stored object
  * @param <S> its spec

@@ -343,7 +343,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         return member.manager();
       }
     }
-    return members.get(0).manager(); // refuses by itself, with the reason, if nobody leads
+    return members.get(0).manager(); // refuses by itself, with the reason, if no manager leads
   }
 
   /** Some node may do, and then it is a matter of placement. */

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** Watches that go on at another manager, without a gap, when the one that they watch is gone. */
+/** Watches that fail over to the next leader without a gap. */
 final class FailoverWatches {
   private final List<Watch> watches = new ArrayList<>();
 

@@ -17,8 +17,8 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The logs of a swarm's managers: in memory, in the files of a single manager, or replicated among
- * several, each with a directory of its own.
+ * Opens the logs of an embedded swarm's managers: in memory, in the files of a single manager, or
+ * replicated, each in a directory of its own.
  */
 final class ManagerLogs {
 

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The managers of this JVM, which end together: one after the other, each would lead for a moment.
+ * Shuts the managers of this JVM down together; one after the other, each would lead for a moment.
  */
 record MemberGroup(EngineOptions options, List<ManagerAssembly> members) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberGroup.class);
@@ -42,7 +42,7 @@ record MemberGroup(EngineOptions options, List<ManagerAssembly> members) impleme
     }
   }
 
-  /** Whoever leads next, while the others end, is not to write what can not be committed. */
+  /** The next leader, while the others end, is not to write what can not be committed. */
   private void rest() {
     CompletableFuture<?>[] resting =
         members.stream()

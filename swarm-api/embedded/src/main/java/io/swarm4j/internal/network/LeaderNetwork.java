@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * process carries the traffic of all of them.
  *
  * <p>The first one to lead takes the swarm's block of loopback addresses. It keeps them for as long
- * as it is a manager, whoever leads, so that published ports and connections outlast a change of
- * the leader. When it ends, the leader takes its place. Thread-safe.
+ * as it is a manager, whichever manager leads, so that published ports and connections outlast a
+ * change of the leader. When it ends, the leader takes its place. Thread-safe.
  */
 public final class LeaderNetwork extends UserSpaceNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderNetwork.class);
@@ -215,7 +215,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
         : here;
   }
 
-  /** Of connections from other machines nobody sees here when they end: all have their time. */
+  /** The end of connections from other machines is not seen here: all have their time. */
   private CompletableFuture<@Nullable Void> drainedElsewhere(View view, Task task) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.schedule(FOLLOWED_AFTER.plus(FrontendPlan.drain(view, task)), () -> done.complete(null));

@@ -52,12 +52,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a change would do by doing it: to a copy of the state, which goes on from there in
- * virtual time with the managers' own components and {@link IdealNodes}. For one thread and one
- * change.
+ * A dry run of a change: applies it to a copy of the state, and runs the managers' reconcilers and
+ * {@link IdealNodes} on that in virtual time. For one thread and one change.
  */
 public final class DryRun implements AutoCloseable {
-  /** No roll-out that somebody waits for takes longer. */
+  /** No roll-out that a user waits for takes longer. */
   private static final Duration HORIZON = Duration.ofDays(7);
 
   /** Shorter than all that a plan waits for. */

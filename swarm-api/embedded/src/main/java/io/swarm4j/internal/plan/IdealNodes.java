@@ -15,7 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Nodes that do what they are told a moment later, without ever failing; those in reach. */
+/**
+ * The agents of a dry run: those of reachable nodes carry out each assignment a moment later, and
+ * never fail.
+ */
 final class IdealNodes implements Reconciler {
   /** Long enough to tell what came first, and short beside every delay. */
   private static final Duration MOMENT = Duration.ofMillis(1);

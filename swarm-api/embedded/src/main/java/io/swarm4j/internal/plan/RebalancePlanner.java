@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Puts the moves of a rebalancing into the form of a plan. */
+/** Converts the moves of a rebalancing into a plan. */
 public final class RebalancePlanner {
   private RebalancePlanner() {}
 

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets requests through to the swarm, or says why not.
+ * Gives routes the swarm of their node, or refuses with Docker's error if it is no manager or no
+ * member.
  *
  * @param seat the node that is asked
  * @param strict whether a node that is not a manager refuses, as Docker does, what it could have a

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Json;
 
-/** The usual answers of the Engine API. */
+/** Factories for the common responses of the Engine API. */
 public final class Answers {
   private Answers() {}
 

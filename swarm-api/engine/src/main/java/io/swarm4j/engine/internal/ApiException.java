@@ -2,7 +2,7 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.model.SwarmException;
 
-/** A request is answered by an error of the Engine API itself. */
+/** An error response of the Engine API, with its HTTP status. */
 public final class ApiException extends SwarmException {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import io.swarm4j.engine.json.Json;
 import java.util.Map;
 
 /**
- * A request that has found its route.
+ * An HTTP request that was matched to its route.
  *
  * @param request the request
  * @param version the version that the client speaks

@@ -19,10 +19,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The tasks of a swarm by the ids of their containers, so that an id, or the beginning of one, is
- * found without a look at every task. Thread-safe.
- */
+/** An index of tasks by container id, for lookups by id or prefix without a scan. Thread-safe. */
 public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener {
   private final Swarm swarm;
   private final NavigableMap<String, TaskId> tasks = new TreeMap<>();

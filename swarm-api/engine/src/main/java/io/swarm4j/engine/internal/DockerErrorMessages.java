@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * What Docker says of faults that it knows, in its words: scripts match them. Others are told in
- * ours, with place, value and remedy.
+ * Docker's own error messages for the faults that it knows, because scripts match them. Others are
+ * told in ours, with place, value and remedy.
  */
 final class DockerErrorMessages {
   private static final int LONGEST_NAME = 63;

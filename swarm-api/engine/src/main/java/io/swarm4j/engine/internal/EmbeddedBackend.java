@@ -14,7 +14,7 @@ import io.swarm4j.time.Time;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The place of a node that runs in this JVM, beside the others of its swarm. */
+/** The backend of the Engine API for a node of an embedded swarm. */
 public record EmbeddedBackend(Swarm swarm, String hostname) implements NodeSeat {
 
   @Override

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The place of a node that is a process of its own. */
+/** The backend of the Engine API for a node that is a process of its own. */
 public record NodeBackend(SwarmNode node) implements NodeSeat {
 
   @Override

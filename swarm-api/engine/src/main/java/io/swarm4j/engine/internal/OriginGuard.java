@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Keeps web pages of others away: a browser must neither change anything for a page of another
- * origin, nor reach this server under a name that somebody else's DNS made up.
+ * Protects against cross-site request forgery and DNS rebinding: refuses changes from pages of
+ * another origin, and requests under a foreign host name.
  */
 public final class OriginGuard {
   private static final Pattern ADDRESS =

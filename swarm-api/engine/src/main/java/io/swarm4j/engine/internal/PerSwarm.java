@@ -7,8 +7,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an endpoint keeps for the swarm that its node is in; made anew when the node has changed to
- * another, or has become a manager once more. Thread-safe.
+ * A cache of one value for the swarm that an endpoint's node is in; it is rebuilt when the node
+ * joins another swarm or becomes a manager again. Thread-safe.
  */
 public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   private final NodeSeat seat;

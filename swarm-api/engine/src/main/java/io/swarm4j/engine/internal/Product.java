@@ -2,7 +2,7 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.internal.ArtifactVersions;
 
-/** What this engine calls itself. */
+/** The product name and version that the Engine API reports. */
 public final class Product {
   public static final String NAME = "Swarm4J";
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Which code answers which method and path. */
+/** The routing table of the Engine API, from method and path to handler. */
 public final class Routes {
   private final List<Route> routes = new ArrayList<>();
   private final Function<Request, @Nullable ApiException> refusals;

@@ -14,8 +14,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The containers of tasks: what runs a task, by whichever runtime, under the name that the
- * reference gives it: {@code web.4.<task id>}.
+ * Presents tasks of any runtime as containers, named as Docker names them: {@code web.4.<task id>}.
  *
  * @param view the state that is looked at
  * @param self the node that is asked; its own containers come first

@@ -3,7 +3,10 @@ package io.swarm4j.engine.internal;
 import io.netty.util.Version;
 import io.swarm4j.model.SwarmException;
 
-/** Why the Engine API cannot start with the libraries that the application brings. */
+/**
+ * Explains a linkage error that an incompatible library of the application causes in the Engine
+ * API.
+ */
 public final class UnfitLibrary {
   private UnfitLibrary() {}
 

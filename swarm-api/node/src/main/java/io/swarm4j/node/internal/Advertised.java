@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Under which address other nodes shall call this one. */
+/** Determines the advertise address, at which other nodes call this one. */
 public final class Advertised {
   private static final Set<String> ANY = Set.of("0.0.0.0", "::", "*");
 
@@ -27,7 +27,7 @@ public final class Advertised {
   /**
    * The address that the user has named, else the one listened on, else the machine's only one.
    *
-   * @throws InvalidSpecException if the machine has several: nobody can guess then
+   * @throws InvalidSpecException if the machine has several: the choice is ambiguous then
    */
   public static HostPort address(NodeSettings settings, int port) {
     HostPort named = settings.advertise();

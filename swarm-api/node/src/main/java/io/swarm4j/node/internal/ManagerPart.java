@@ -68,7 +68,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node runs while it is a manager: its copy of the state, and its end of the node API. */
+/**
+ * The manager role of a node process: its replica of the state, and the server of the node
+ * protocol.
+ */
 public final class ManagerPart implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ManagerPart.class);
 
@@ -230,7 +233,7 @@ public final class ManagerPart implements AutoCloseable {
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());
   }
 
-  /** Whether nobody else could lead. */
+  /** Whether no other manager could lead. */
   boolean isOnlyManager() {
     return group.isOnlyMember();
   }
@@ -376,7 +379,7 @@ public final class ManagerPart implements AutoCloseable {
     }
   }
 
-  /** Whoever could read the disk until now knows the data key. */
+  /** The data key was readable on the disk until now. */
   private void renewDataKey() {
     if (manager.isLeading()) {
       var unused = rotateKeys();
@@ -445,7 +448,7 @@ public final class ManagerPart implements AutoCloseable {
 
     @Override
     public void lost() {
-      // whoever waited has gone on
+      // only the first leadership is awaited
     }
 
     @Override
@@ -463,7 +466,7 @@ public final class ManagerPart implements AutoCloseable {
   /** What the state says of callers, and this manager of itself. */
   private final class Standing implements AuthInterceptor.Membership {
 
-    /** Until the state was read, anybody may be right. */
+    /** Until the state was read, every level is accepted. */
     @Override
     public int featureLevel() {
       View view = view();

@@ -68,7 +68,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Everything that runs in a process while it is a member of a swarm. */
+/**
+ * A node process while it is a member of a swarm: its agent, its credentials, and the manager that
+ * it starts and stops as its role changes.
+ */
 public final class MemberNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberNode.class);
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
@@ -245,7 +248,7 @@ public final class MemberNode implements AutoCloseable {
     return own.credentials();
   }
 
-  /** Goes on as a manager, or begins to be one. Blocks while files are read. */
+  /** Continues as a manager, or begins to be one. Blocks while files are read. */
   public synchronized ManagerPart manage(ManagerGroup group) {
     if (closed) {
       throw new UnavailableException("this node is closed");

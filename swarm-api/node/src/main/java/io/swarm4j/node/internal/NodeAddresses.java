@@ -9,7 +9,7 @@ import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node listens, and where others find it.
+ * The listen, advertise and data path addresses of a node.
  *
  * @param listen where it listens for other nodes
  * @param advertise where they find it; null to derive it

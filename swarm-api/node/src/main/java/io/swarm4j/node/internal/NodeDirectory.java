@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node keeps on disk: who it is, where its managers are, and the folders of its log and its
- * runtime. Each file is replaced as a whole, so that a crash leaves the old or the new one.
+ * The data directory of a node: its identity, the addresses of its managers, and the folders of its
+ * log and runtime. Each file is replaced as a whole, so that a crash leaves the old or the new one.
  *
  * <p>{@code node.properties} is written last when the node becomes a member: where it is missing,
  * the node is none. Thread-safe.
@@ -190,7 +190,7 @@ public final class NodeDirectory implements AutoCloseable {
     return true;
   }
 
-  /** Under how many unlock keys the node's own key is kept; 0 if anybody can read it. */
+  /** Under how many unlock keys the node's own key is kept; 0 if it is not encrypted. */
   private int sealedKeys() {
     Path file = path.resolve(CERTIFICATE);
     try {

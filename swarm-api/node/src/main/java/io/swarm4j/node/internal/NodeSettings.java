@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What the builder of a node was told. */
+/** The settings of a node, as set on its builder. */
 public record NodeSettings(
     Path directory,
     String hostname,

@@ -32,8 +32,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * What a node knows of itself, its tasks, and their services and networks, in the form of a swarm's
- * state. Called on the agent's loop.
+ * A node's local view of itself, its tasks, and their services and networks, in the form of a
+ * swarm's state. Called on the agent's loop.
  */
 final class OwnTasks implements AgentListener, AutoCloseable {
   private final Time time;

@@ -17,7 +17,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What a node does for its own clients whether or not it is a manager. Thread-safe. */
+/**
+ * The local API of a node in any role: its own tasks, and the network attachments of standalone
+ * containers. Thread-safe.
+ */
 public final class WorkerPart implements AutoCloseable {
   private static final Duration ATTACH_LIMIT = Duration.ofSeconds(15);
   private static final Duration TELL_LIMIT = Duration.ofSeconds(60);

@@ -29,8 +29,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code docker network connect} and {@code disconnect} on a node with an engine, for containers of
- * its clients and attachable networks of the swarm. Other networks are the engine's.
+ * Serves {@code docker network connect} and {@code disconnect} for standalone containers and
+ * attachable networks of the swarm. Other networks are the engine's.
  */
 public final class ConnectRoutes {
   private static final Set<String> VERBS = Set.of("connect", "disconnect");

@@ -28,7 +28,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gets and uses the tasks that stand for the containers of a node's clients; see {@link Guests}.
+ * Creates and uses the placeholder tasks that hold the addresses of standalone containers; see
+ * {@link Guests}.
  */
 public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

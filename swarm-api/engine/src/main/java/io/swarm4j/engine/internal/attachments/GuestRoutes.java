@@ -23,8 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code POST /containers/create} on a node with an engine: a container that is to be on attachable
- * networks of the swarm gets its addresses there, all others are the engine's alone. Also renames.
+ * Serves {@code POST /containers/create} on a node with an engine: a standalone container on
+ * attachable networks gets its addresses from the swarm, all others are proxied. Also renames.
  */
 public final class GuestRoutes {
   public static final List<String> CREATE = List.of("containers", "create");

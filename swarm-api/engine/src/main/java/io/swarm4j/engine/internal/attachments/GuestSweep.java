@@ -12,7 +12,7 @@ import io.swarm4j.store.View;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Removes what stood in the swarm for containers of an engine that are gone. Thread-safe. */
+/** Garbage-collects the network attachments of standalone containers that are gone. Thread-safe. */
 public final class GuestSweep implements AutoCloseable, ChangeFeed.Listener {
   private final Swarm swarm;
   private final Consumer<ServiceId> remover;

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The containers of the node's engine where a client asks whether they are tasks: to the engine
- * itself none of them is, and the labels that they carry tell.
+ * Filters the containers of the node's engine by whether they are tasks, which only their labels
+ * tell.
  */
 public final class EngineListing {
   public static final String IS_TASK = "is-task";

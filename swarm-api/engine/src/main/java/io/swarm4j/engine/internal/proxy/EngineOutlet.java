@@ -21,8 +21,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which requests the node's own engine answers: all but those about the swarm, and about containers
- * of its other nodes.
+ * Decides which requests are proxied to the node's own engine: all but those about the swarm and
+ * the containers of other nodes.
  */
 public final class EngineOutlet implements Outlet {
   /** What a member tells of both. */

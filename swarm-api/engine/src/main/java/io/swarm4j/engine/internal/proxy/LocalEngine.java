@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The container engine of the node, which answers what is not the swarm's. Thread-safe. */
+/** The client of the node's own container engine, to which requests are proxied. Thread-safe. */
 public final class LocalEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LocalEngine.class);
 

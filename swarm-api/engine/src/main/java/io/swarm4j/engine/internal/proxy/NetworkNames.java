@@ -24,8 +24,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The networks of containers under the names that users gave them. Where the kernel carries the
- * swarm's networks, the node's engine has one of its own for each, named by the id.
+ * Translates the network names in the engine's responses to those that users gave. Where the kernel
+ * carries the swarm's networks, the node's engine has one of its own for each, named by the id.
  */
 public final class NetworkNames {
   private static final String NETWORK = "network";

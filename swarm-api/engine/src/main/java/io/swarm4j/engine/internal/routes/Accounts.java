@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Says what nodes, services and tasks are, and why they are not what they should be. */
+/** Formats the status reports of nodes, services and tasks for {@code explain}. */
 final class Accounts {
   private Accounts() {}
 

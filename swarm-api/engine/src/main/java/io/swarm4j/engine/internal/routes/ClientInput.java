@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** What a client sends, as a stream; while much of it waits, the client is not read from. */
+/** The standard input of a hijacked connection as a stream, with backpressure. */
 final class ClientInput extends InputStream implements Response.Incoming {
   private static final int MUCH = 1 << 20;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /containers}: how those of tasks end, by hand or by themselves. */
+/** Serves the {@code /containers} routes that end the container of a task, or wait for its end. */
 public final class ContainerEndRoutes {
   /** What the Engine API means by a negative grace period: it is never over. */
   private static final Duration FOREVER = Duration.ofDays(365);

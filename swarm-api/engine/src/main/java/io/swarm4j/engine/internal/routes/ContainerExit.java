@@ -13,7 +13,7 @@ import io.swarm4j.store.View;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tells a client once the container of a task has ended, and with which exit code. */
+/** Reports the exit code of a task's container to a client that waits for it. */
 final class ContainerExit implements ChangeFeed.Listener {
   private final Swarm swarm;
   private final boolean removal;

@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /containers}, as far as they belong to tasks. */
+/** Serves {@code /containers} for the containers of tasks. */
 public final class ContainerRoutes {
   private static final String[] FILTERS = {
     "ancestor",

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Says what to do instead where a client asks for what only a container engine does. */
+/** The error responses, with remedies, to requests that only a container engine can serve. */
 public final class EngineOnly {
   private static final String IMAGES =
       "nodes get the images of services by themselves: docker service create";
@@ -36,7 +36,7 @@ public final class EngineOnly {
   private EngineOnly() {}
 
   /**
-   * Why nobody answers a request.
+   * Why a request cannot be served.
    *
    * @param hasEngine whether the node has an engine, so that the request is about a container of
    *     another node
@@ -54,7 +54,8 @@ public final class EngineOnly {
         hasEngine
             ? "only the Docker Engine of the container's own node does that"
             : "this node has no Docker Engine";
-    // Of what no engine is there for nothing can be found: who looks for a name goes on elsewhere.
+    // Of what no engine is there for nothing can be found: a client that looks for a name continues
+    // elsewhere.
     boolean looksForOne = request.method().equals("GET") && path.size() > 1;
     return new ApiException(looksForOne ? 404 : 501, why + "; " + remedy);
   }

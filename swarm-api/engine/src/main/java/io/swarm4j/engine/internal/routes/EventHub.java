@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands events to all who listen to them. Each event is written once, however many listen; a
- * listener that does not keep up is cut off, and notices. So are all if this manager misses events.
+ * Broadcasts events to all subscribers. Each event is written once, however many listen; a listener
+ * that does not keep up is cut off, and notices. So are all if this manager misses events.
  */
 public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   /** Kept for those who ask for the past, as many as Docker keeps. */

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /events}. */
+/** Serves {@code /events}. */
 public final class EventRoutes {
   private static final String[] FILTERS = {
     "config",
@@ -87,7 +87,7 @@ public final class EventRoutes {
   }
 
   /**
-   * Those of the node's engine, too; the swarm's go on if it is gone.
+   * Those of the node's engine, too; the swarm's continue if it is gone.
    *
    * @param ended called when it has told all
    */

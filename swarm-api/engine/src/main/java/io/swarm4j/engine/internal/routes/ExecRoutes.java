@@ -19,7 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Commands beside tasks, and connections to tasks themselves. */
+/** Serves exec and attach for the containers of tasks. */
 public final class ExecRoutes {
   public static final String ACTOR = "engine api";
 

@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands that clients have announced, run or ended, by the ids that they were given. The oldest
- * are forgotten. Thread-safe.
+ * The registry of exec instances by id, whether created, running or ended. The oldest are
+ * forgotten. Thread-safe.
  */
 public final class ExecSessions {
   private static final int KEPT = 1000;

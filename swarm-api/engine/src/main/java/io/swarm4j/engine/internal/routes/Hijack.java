@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Hands a client's connection to a command or a task: its input one way, outputs the other. */
+/** Connects a hijacked HTTP connection to the standard streams of a command or task. */
 final class Hijack {
   /** Exit code of a command that never ran, or was cut off. */
   static final int NOT_RUN = 126;

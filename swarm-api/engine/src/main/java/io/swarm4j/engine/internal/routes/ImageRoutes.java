@@ -20,7 +20,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 
-/** Images and disk space, as far as tasks show them: other runtimes have no such stores. */
+/**
+ * Serves the image and disk usage routes from what tasks show, for runtimes without an image store.
+ */
 public final class ImageRoutes {
   private final Access access;
   private final VolumeRoutes volumes;

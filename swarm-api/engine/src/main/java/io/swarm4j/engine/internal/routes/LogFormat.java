@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How lines of logs are sent.
+ * The wire format of log lines.
  *
  * @param frames whether each line is framed with the number of its stream
  * @param timestamps whether each begins with its time

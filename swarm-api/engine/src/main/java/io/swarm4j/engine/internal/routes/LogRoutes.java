@@ -15,7 +15,9 @@ import io.swarm4j.stream.LogQueryBuilder;
 import java.util.Map;
 import java.util.function.Function;
 
-/** {@code /services/{id}/logs}, {@code /tasks/{id}/logs} and {@code /containers/{id}/logs}. */
+/**
+ * Serves {@code /services/{id}/logs}, {@code /tasks/{id}/logs} and {@code /containers/{id}/logs}.
+ */
 public final class LogRoutes {
   private static final String MULTIPLEXED = "application/vnd.docker.multiplexed-stream";
   private static final String RAW = "application/vnd.docker.raw-stream";

@@ -8,7 +8,7 @@ import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.time.Time;
 import java.util.List;
 
-/** Sends lines of logs to a client, as fast as it takes them. */
+/** Streams log lines to a client, with backpressure. */
 final class LogSender implements LogReceiver {
   private final Sink sink;
   private final LogFormat format;

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code /healthz}, {@code /readyz} and {@code /metrics}, for programs that watch a node.
+ * Serves {@code /healthz}, {@code /readyz} and {@code /metrics} for monitoring.
  *
  * @param metrics writes them in the text format of Prometheus; null where there are none
  */

@@ -37,7 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /networks}. */
+/** Serves {@code /networks}. */
 public final class NetworkRoutes {
   private final Access access;
 

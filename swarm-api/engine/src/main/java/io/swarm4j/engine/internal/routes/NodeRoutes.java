@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /nodes}. */
+/** Serves {@code /nodes}. */
 public final class NodeRoutes {
   private static final List<String> ROLES = List.of("manager", "worker");
   private static final List<String> MEMBERSHIPS = List.of("accepted", "pending");

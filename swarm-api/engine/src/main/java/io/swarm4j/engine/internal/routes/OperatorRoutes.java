@@ -20,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What operators ask of a node that the Docker Engine API has no words for. The answers are plain
- * text for people.
+ * Serves the operator commands that extend the Docker Engine API. The answers are plain text for
+ * people.
  */
 public final class OperatorRoutes {
   private final Access access;

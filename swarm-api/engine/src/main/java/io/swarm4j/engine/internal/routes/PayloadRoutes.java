@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 
-/** {@code /secrets} and {@code /configs}. */
+/** Serves {@code /secrets} and {@code /configs}. */
 public final class PayloadRoutes {
   private final Access access;
 

@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Ports that a filter looks for, such as {@code 80}, {@code 53/udp} or {@code 8000-8010/tcp}. */
+/** A port filter, such as {@code 80}, {@code 53/udp} or {@code 8000-8010/tcp}. */
 record PortFilter(Protocol protocol, int first, int last) {
   private static final Pattern TEXT =
       Pattern.compile("(?<first>\\d{1,5})(-(?<last>\\d{1,5}))?(/(?<protocol>[a-zA-Z]+))?");

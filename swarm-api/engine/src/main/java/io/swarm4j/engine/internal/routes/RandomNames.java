@@ -4,7 +4,7 @@ import io.swarm4j.time.Chance;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Names for services whose users give none, such as {@code calm_heron}. Not thread-safe. */
+/** Generates names for unnamed services, such as {@code calm_heron}. Not thread-safe. */
 final class RandomNames {
   private static final List<String> MOODS =
       List.of(

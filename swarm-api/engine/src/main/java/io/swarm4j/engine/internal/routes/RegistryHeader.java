@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The login for a registry that comes with a service, in the header {@code X-Registry-Auth}: JSON
- * in base64 of either alphabet.
+ * Parses the registry credentials in the header {@code X-Registry-Auth}: JSON in base64 of either
+ * alphabet.
  */
 final class RegistryHeader {
   private static final String NAME = "X-Registry-Auth";

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /services}. */
+/** Serves {@code /services}. */
 public final class ServiceRoutes {
   private final Access access;
   private final RandomNames names;

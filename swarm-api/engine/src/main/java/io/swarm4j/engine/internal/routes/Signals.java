@@ -4,7 +4,7 @@ import io.swarm4j.engine.internal.ApiException;
 import java.util.List;
 import java.util.Locale;
 
-/** Signals as clients name them: {@code SIGHUP}, {@code hup} or {@code 1}. */
+/** Parses signal names and numbers: {@code SIGHUP}, {@code hup} or {@code 1}. */
 final class Signals {
   static final String KILL = "KILL";
 

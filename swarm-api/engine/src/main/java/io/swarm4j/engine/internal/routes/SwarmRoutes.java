@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** {@code /swarm}. */
+/** Serves {@code /swarm}. */
 public final class SwarmRoutes {
   private static final Duration READY_WITHIN = Duration.ofSeconds(5);
 

@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
 
-/** {@code /_ping}, {@code /version} and {@code /info}. */
+/** Serves {@code /_ping}, {@code /version} and {@code /info}. */
 public final class SystemRoutes {
   private static final String TWO_MANAGERS =
       "WARNING: Running Swarm in a two-manager configuration. This configuration provides\n"

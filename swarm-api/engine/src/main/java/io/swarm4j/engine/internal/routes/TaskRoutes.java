@@ -23,7 +23,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** {@code /tasks}. */
+/** Serves {@code /tasks}. */
 public final class TaskRoutes {
   private final Access access;
   private final TaskTexts texts = new TaskTexts();

@@ -8,7 +8,7 @@ import java.time.Instant;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Times in queries: seconds since 1970, with or without a fraction, or RFC 3339. */
+/** Parses timestamps in queries: seconds since 1970, with or without a fraction, or RFC 3339. */
 final class Timestamps {
   /** Eleven digits reach beyond the year 5000. */
   private static final Pattern SECONDS = Pattern.compile("-?\\d{1,11}(\\.\\d{1,18})?");

@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /containers/{id}/top}: the processes of a task, as the node that runs it tells them. */
+/** Serves {@code /containers/{id}/top}: the processes of a task, as its node reports them. */
 public final class TopRoute {
   private static final String USUAL_OPTIONS = "-ef";
 

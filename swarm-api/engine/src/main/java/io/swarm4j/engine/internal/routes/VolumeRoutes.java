@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** {@code /volumes} of a node without a container engine: those that its tasks have, or had. */
+/** Serves {@code /volumes} on a node without a container engine. */
 public final class VolumeRoutes {
   private final Access access;
 

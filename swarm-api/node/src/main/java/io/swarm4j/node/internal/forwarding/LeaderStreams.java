@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from a manager that does not lead to the tasks: by way of the leader, all streams over
- * one call. A stream does not outlive the leadership under which it was opened; it is not opened
- * again, for a command must not be run twice. Thread-safe.
+ * Forwards a follower's task streams (logs, exec, attach) through the leader, multiplexed over one
+ * call. A stream does not outlive the leadership under which it was opened; it is not opened again,
+ * for a command must not be run twice. Thread-safe.
  */
 public final class LeaderStreams implements NodeStreams, AutoCloseable {
   private final ManagerClient client;

@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets readers of a manager's copy of the state wait until it shows all that was confirmed to
- * anybody before they came. That holds for a leader's copy, too: another one may lead by now. Those
- * who come while the leader is being asked wait together for the next answer. Thread-safe.
+ * A barrier for linearizable reads: waits until a manager's replica has every change that was
+ * confirmed before the read. That holds for a leader's copy, too: another one may lead by now.
+ * Those who come while the leader is being asked wait together for the next answer. Thread-safe.
  */
 public final class ReadBarrier implements AutoCloseable {
   /** As long as a lost leader's replacement may take on a busy machine. */
@@ -40,7 +40,7 @@ public final class ReadBarrier implements AutoCloseable {
     this.barrier = barrier;
   }
 
-  /** Completes once the copy is as new as it has to be; fails if nobody leads for too long. */
+  /** Completes once the copy is as new as it has to be; fails if no manager leads for too long. */
   public CompletionStage<Void> caughtUp() {
     CompletableFuture<Void> mine;
     synchronized (this) {

@@ -38,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a new swarm begins with.
+ * The initial state of a new swarm: its certificate authority and its first manager.
  *
  * @param authority who vouches for its nodes
  * @param credentials those of its first manager
@@ -54,7 +54,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     return prepare(settings, settings.externalAuthority());
   }
 
-  /** One that nobody is asked for, and that is not used. */
+  /** A throwaway one, for which no external authority is asked. */
   public static Bootstrap trial(NodeSettings settings) {
     return prepare(settings, null);
   }

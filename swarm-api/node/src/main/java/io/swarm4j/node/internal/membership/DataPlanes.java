@@ -5,7 +5,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.node.internal.NodeSettings;
 
-/** Sees to it that all nodes of a swarm have the same data plane. */
+/** Checks that all nodes of a swarm use the same kind of data plane. */
 public final class DataPlanes {
 
   private DataPlanes() {}

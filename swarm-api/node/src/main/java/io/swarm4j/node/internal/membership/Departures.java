@@ -20,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Nodes that leave, for good or for a while. */
+/** The transactions of nodes that leave the swarm, or drain for a stop. */
 public final class Departures {
   /**
    * The label of a node that has drained itself. The swarm remembers that, because the node may not

@@ -34,7 +34,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** The leader's desk for nodes that want in, and for members whose certificate runs out. */
+/** The leader's service that admits joining nodes and renews the certificates of members. */
 public final class JoinService {
   /** Requests whose repetition is recognised. */
   private static final int MOST_REMEMBERED = 1000;
@@ -63,7 +63,7 @@ public final class JoinService {
     this.group = group;
   }
 
-  /** Makes a member of whoever knows a secret. */
+  /** Makes a member of a node that presents a valid token. */
   public CompletionStage<Admission> join(JoinRequest request) {
     return manager
         .control()

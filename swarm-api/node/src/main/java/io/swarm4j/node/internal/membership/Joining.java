@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How a node that knows a token and an address becomes a member. Blocks. */
+/** The client side of joining a swarm with a token and a manager's address. Blocks. */
 public final class Joining {
   private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
 

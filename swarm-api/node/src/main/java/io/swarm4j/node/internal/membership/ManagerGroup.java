@@ -44,7 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A manager's share in the replicated log, and where the other managers' shares are. */
+/** A manager's membership in the Raft group, and the addresses of its peers. */
 public final class ManagerGroup {
   private static final int FIRST_PORT = 20_000;
   private static final int PORTS = 10_000;

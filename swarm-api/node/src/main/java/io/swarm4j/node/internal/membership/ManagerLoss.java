@@ -6,7 +6,7 @@ import io.swarm4j.store.View;
 import java.util.List;
 
 /**
- * What a swarm loses with a manager that leaves without having been demoted.
+ * Computes the effect on the quorum when a manager leaves without having been demoted.
  *
  * @param all number of managers, with the one that leaves
  * @param left how many of the others can be reached
@@ -23,7 +23,7 @@ public record ManagerLoss(int all, int left) {
     return new ManagerLoss(managers.size(), Math.max(0, (int) reachable - 1));
   }
 
-  /** Whether nobody would know the state any more. */
+  /** Whether no copy of the state would remain. */
   public boolean isTotal() {
     return all <= 1;
   }

@@ -33,7 +33,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What operators do with the data directory of a node that does not run. Blocks. */
+/**
+ * Offline recovery of a node's data directory: restoring a backup, and continuing without a quorum.
+ * Blocks.
+ */
 public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
 
   private interface Work<T> {

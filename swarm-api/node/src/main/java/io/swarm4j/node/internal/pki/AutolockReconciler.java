@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a manager's disk as locked as the swarm is. A log that is read again shows keys of the past
- * first: the disk follows once this manager has caught up. On the manager's loop only.
+ * Reconciles the encryption of a manager's keys on disk with the swarm's autolock setting. A log
+ * that is read again shows keys of the past first: the disk follows once this manager has caught
+ * up. On the manager's loop only.
  */
 public final class AutolockReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(AutolockReconciler.class);

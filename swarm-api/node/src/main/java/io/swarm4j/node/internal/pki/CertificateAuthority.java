@@ -42,8 +42,8 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * Makes certificates: elliptic curve P-256, a root that lives for twenty years, nodes whose
- * certificates begin an hour early so that clocks need not agree; the numbers are Docker's.
+ * Issues X.509 certificates with Docker's parameters: curve P-256, a root that is valid for twenty
+ * years, and node certificates backdated by an hour against clock skew.
  *
  * <p>The one place that knows the library for X.509. Immutable.
  */

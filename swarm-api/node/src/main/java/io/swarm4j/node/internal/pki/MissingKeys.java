@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data keys of the managers' log, asked for by a manager that missed a rotation: they come with
- * a certificate, which is not used. Blocks while it asks; thread-safe.
+ * Fetches the data keys of the Raft log for a manager that missed a key rotation; they come with a
+ * certificate, which is not used. Blocks while it asks; thread-safe.
  */
 public final class MissingKeys implements Supplier<KeyRing> {
   private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -141,8 +141,8 @@ public final class NodeTls {
   }
 
   /**
-   * One context per credentials: TLS resumes the sessions of a context, and a resumed session goes
-   * on under the certificate that it began with.
+   * One context per credentials: TLS resumes the sessions of a context, and a resumed session
+   * continues under the certificate that it began with.
    */
   private static final class OfTheMoment implements Supplier<SslContext> {
     private final Source own;
@@ -206,7 +206,10 @@ public final class NodeTls {
       return ALIAS;
     }
 
-    /** With all roots that the node trusts, for whoever knows but one of them by its token. */
+    /**
+     * With all roots that the node trusts, for a joining node that knows but one of them by its
+     * token.
+     */
     @Override
     public X509Certificate[] getCertificateChain(String alias) {
       NodeCredentials present = own.credentials();
@@ -272,7 +275,7 @@ public final class NodeTls {
   private static final class JudgedLater extends Judge {
     @Override
     void judge(X509Certificate[] chain) {
-      // nobody is turned away before it can be told why
+      // no caller is turned away before it can be told why
     }
   }
 

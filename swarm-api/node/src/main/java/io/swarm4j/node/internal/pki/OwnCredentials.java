@@ -7,7 +7,7 @@ import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
 import java.util.List;
 
-/** A node's credentials of the moment, on disk before they are used. Thread-safe. */
+/** A node's current TLS credentials, persisted before they are used. Thread-safe. */
 public final class OwnCredentials implements NodeTls.Source {
   private final NodeDirectory directory;
   private volatile NodeCredentials present;

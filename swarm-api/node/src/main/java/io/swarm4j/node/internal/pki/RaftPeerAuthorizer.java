@@ -14,8 +14,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may reach a manager's share in the log: a certificate that names a manager is not enough, its
- * owner must be one now. Thread-safe.
+ * Authorizes Raft peers: a manager's certificate is not enough, its owner must be a manager now.
+ * Thread-safe.
  *
  * <p>The leader knows. A manager that has missed something must let those in whom it has not heard
  * of yet, for one of them may be the leader that tells it; they have a certificate that is newer

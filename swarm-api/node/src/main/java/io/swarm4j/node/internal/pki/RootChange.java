@@ -27,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries a change of the root certificate through while the swarm runs.
+ * The reconciler of an online rotation of the root certificate.
  *
  * <p>From its begin, what the new root signs is believed by way of the old one. Nodes renew their
  * certificates, thirty every three seconds; when every node of the swarm has one that the new root

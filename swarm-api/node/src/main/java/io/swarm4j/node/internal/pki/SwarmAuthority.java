@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm's own certificate authority as it stands in the state; where the state holds no key,
- * the external one that the node was given. Signs on threads of its own.
+ * Signs certificates with the swarm's root key from the store or, if it holds none, through the
+ * node's external certificate authority. Signs on threads of its own.
  */
 public final class SwarmAuthority implements CertificateIssuer {
   private static final long ANSWER_SECONDS = 30;

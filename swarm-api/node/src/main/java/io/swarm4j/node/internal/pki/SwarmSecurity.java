@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What the state holds of tokens, the root certificate and the unlock key. Blocks on changes. */
+/**
+ * Reads and rotates the join tokens, the root certificate and the unlock key. Blocks on changes.
+ */
 public record SwarmSecurity(Host host, Time time) {
 
   private Cluster change(UnaryOperator<Cluster> change) {

@@ -49,7 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This machine as one of several that carry a swarm's networks in user space.
+ * The user-space data plane of one machine in a swarm that spans several.
  *
  * <p>The tasks have addresses of the loopback network, which each machine has for itself. So one
  * process of each machine listens on the addresses of the tasks that are elsewhere, and the nodes

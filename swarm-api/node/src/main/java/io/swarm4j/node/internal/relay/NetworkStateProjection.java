@@ -31,9 +31,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects of the state with what data planes need of them, and nothing else: no commands or
- * variables, no labels of users but those in host names, and nothing that changes while the traffic
- * stays as it is.
+ * Projects stored objects onto the fields that data planes need: no commands or variables, no
+ * labels of users but those in host names, and nothing that changes while the traffic stays as it
+ * is.
  *
  * <p>Remembers what it has made. Not thread-safe.
  */

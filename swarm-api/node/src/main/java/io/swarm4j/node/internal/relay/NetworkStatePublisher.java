@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the data plane of one worker what it needs to know: where nodes are, which services have
- * published ports, and who is on the networks of the worker's own tasks.
+ * Publishes to one worker the state that its data plane needs: the addresses of nodes, the services
+ * with published ports, and the members of its own tasks' networks.
  *
  * <p>Belongs to the manager's loop.
  */

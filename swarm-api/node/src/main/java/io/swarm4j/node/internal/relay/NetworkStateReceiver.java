@@ -6,7 +6,7 @@ import io.swarm4j.store.FollowedState;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Takes in what {@link NetworkStatePublisher} tells. Not thread-safe. */
+/** Applies on a worker what {@link NetworkStatePublisher} sends. Not thread-safe. */
 public final class NetworkStateReceiver {
   private final FollowedState state;
   private final List<StoreObject> parts = new ArrayList<>();

@@ -33,9 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens on the addresses of tasks on other machines, as these would here, and has their nodes
- * carry the connections on. Where a task or its node does not accept connections, nobody listens,
- * so that a balancer tries another one.
+ * The client side of the TCP relay: listens on the addresses of tasks on other machines, and
+ * tunnels the connections to their nodes. Where a task or its node does not accept connections, the
+ * listener is closed, so that a balancer tries another one.
  *
  * <p>Belongs to a loop, but for {@link #close}.
  */
@@ -279,7 +279,7 @@ final class RelayClient implements AutoCloseable {
     /**
      * Carries what {@code socket} says.
      *
-     * @param refused told if nobody has accepted the connection
+     * @param refused told if the connection was not accepted
      */
     Outgoing(ClientCall<byte[], byte[]> call, Channel socket, Runnable refused) {
       this.refused = refused;

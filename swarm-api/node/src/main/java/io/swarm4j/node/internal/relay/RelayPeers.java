@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections to nodes of other machines, one to each, under the credentials that this node has at
- * the moment: a certificate that has expired since would have each further call refused.
+ * The pool of relay connections, one to each node of another machine, under this node's current
+ * credentials: an expired certificate would have each further call refused.
  *
  * <p>Belongs to a loop, but for {@link #to} and {@link #close}.
  */
@@ -49,7 +49,7 @@ final class RelayPeers implements AutoCloseable {
   record Peer(NodeId node, HostPort address) {}
 
   /**
-   * Connects to nobody yet.
+   * Opens no connection yet.
    *
    * @param lost told of a node whose connection has ended
    * @param replaced told of a node that is called under new credentials from now on
@@ -75,7 +75,7 @@ final class RelayPeers implements AutoCloseable {
     loop.schedule(PERIOD, this::care);
   }
 
-  /** Calls these nodes, and no others from now on; calls under way go on. */
+  /** Calls these nodes, and no others from now on; calls under way continue. */
   void call(Set<Peer> peers) {
     for (Peer peer : Set.copyOf(channels.keySet())) {
       if (!peers.contains(peer)) {
@@ -122,7 +122,7 @@ final class RelayPeers implements AutoCloseable {
   private void end(@Nullable ManagedChannel channel) {
     if (channel != null) {
       watched.remove(channel);
-      channel.shutdown(); // calls under way go on
+      channel.shutdown(); // calls under way continue
     }
   }
 

@@ -10,8 +10,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * How nodes of different machines carry connections to each other's tasks: one call for each, whose
- * messages are what either side sends. An empty message says that nothing more follows.
+ * The gRPC protocol of the TCP relay: one call for each connection, whose messages are the bytes
+ * that either side sends. An empty message says that nothing more follows.
  */
 public final class RelayProtocol {
   static final String SERVICE = "swarm4j.Relay";

@@ -42,9 +42,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes connections that nodes of other machines carry to the tasks of this node. Only members of
- * the swarm are heard, and they reach nothing but the ports that these tasks are known to have: at
- * the address of a task, other programs of the machine may listen, too.
+ * The server side of the TCP relay: connects tunnels from other machines to the tasks of this node.
+ * Only members of the swarm are heard, and they reach nothing but the ports that these tasks are
+ * known to have: at the address of a task, other programs of the machine may listen, too.
  */
 final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoCloseable {
   private static final long HANDSHAKE_SECONDS = 5;

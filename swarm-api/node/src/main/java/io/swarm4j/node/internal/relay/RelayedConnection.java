@@ -12,8 +12,8 @@ import io.grpc.netty.shaded.io.netty.channel.socket.DuplexChannel;
 import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 
 /**
- * Carries what a socket of this machine and a call to or from another one say to each other, no
- * faster than either reads. Belongs to the socket's event loop.
+ * Copies bytes both ways between a local socket and a relay call, with backpressure. Belongs to the
+ * socket's event loop.
  */
 final class RelayedConnection extends ChannelInboundHandlerAdapter {
   private static final byte[] END = {};

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asks managers for what they have on record. Thread-safe; does not block. */
+/** Collects the audit trails of managers. Thread-safe; does not block. */
 public final class AuditCalls {
   private final ManagerClient client;
   private final NodeId self;

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Judges who calls, before anything of the call is looked at: the version that it speaks, whether
- * the swarm vouches for it now, whether it is still a member, and whether its role suffices.
+ * Authenticates and authorizes each gRPC call before its messages are read: protocol version,
+ * certificate, membership and role.
  */
 public final class AuthInterceptor implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(AuthInterceptor.class);
@@ -58,7 +58,7 @@ public final class AuthInterceptor implements ServerInterceptor {
   private static final Set<String> WITHOUT_OBJECTS =
       Set.of(NodeProtocol.STREAMS.getFullMethodName(), NodeProtocol.LEAVE.getFullMethodName());
 
-  /** Calls that last: whoever may not make them any more is cut off. */
+  /** Calls that last: a caller that may not make them any more is cut off. */
   private static final Set<String> LASTING = Set.of(RelayProtocol.CONNECT.getFullMethodName());
 
   private final NodeTls.Source own;
@@ -85,7 +85,7 @@ public final class AuthInterceptor implements ServerInterceptor {
      */
     @Nullable Status judge(NodeIdentity node, boolean asManager);
 
-    /** Why this manager can serve nobody any more; null if it can. */
+    /** Why this manager can serve no calls any more; null if it can. */
     @Nullable Status broken();
   }
 
@@ -127,7 +127,7 @@ public final class AuthInterceptor implements ServerInterceptor {
         : Contexts.interceptCall(context, call, headers, next);
   }
 
-  /** Whoever joins or comes back must understand all that the swarm's state may hold by now. */
+  /** A node that joins or comes back must understand all that the swarm's state may hold by now. */
   private @Nullable Status judge(@Nullable Versions caller, String method) {
     Versions spoken =
         WITHOUT_OBJECTS.contains(method)

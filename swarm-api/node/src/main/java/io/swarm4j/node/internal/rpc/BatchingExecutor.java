@@ -8,9 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Hands work that is in no hurry to a loop, all of a moment at once: waking the loop's thread, and
- * then those of the connections for the answer, costs more than the heartbeat of a node itself.
- * Thread-safe; keeps the order.
+ * An executor that batches work for an event loop: waking the loop's thread, and then those of the
+ * connections for the answer, costs more than the heartbeat of a node itself. Thread-safe; keeps
+ * the order.
  */
 final class BatchingExecutor implements Executor {
   private static final Duration MOMENT = Duration.ofMillis(20);

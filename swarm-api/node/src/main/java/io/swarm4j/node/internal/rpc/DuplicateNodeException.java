@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 
-/** Another process goes on as the same node: one of them runs on a copy of the other's data. */
+/** Two processes claim the same node identity: one of them runs on a copy of the other's data. */
 public final class DuplicateNodeException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 

@@ -11,8 +11,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that reach a manager between its election and the moment from which it leads. They wait for
- * that moment: if they were refused, their callers would have to guess when to come back.
+ * Holds back the calls that reach a manager between its election and the start of its leadership.
+ * They wait for that moment: if they were refused, their callers would have to guess when to come
+ * back.
  */
 public final class EarlyCalls {
   private final Manager manager;
@@ -53,9 +54,9 @@ public final class EarlyCalls {
   }
 
   /**
-   * Lets all go on unless this manager is still about to lead. On the manager's loop.
+   * Lets all continue unless this manager is still about to lead. On the manager's loop.
    *
-   * <p>They go on behind whatever the same event sets off: one may be a call of this manager to
+   * <p>They continue behind whatever the same event sets off: one may be a call of this manager to
    * itself, for a request that it now runs on its own. The request has to come first, so that the
    * call finds it done and changes nothing.
    */

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Carries refusals over the wire: the typed exceptions as statuses, and back. */
+/** Maps the typed exceptions to gRPC statuses, and back. */
 public final class GrpcErrors {
   private GrpcErrors() {}
 

@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads on which a node's connections live, in and out: by native epoll where it is present,
- * which takes less time per message than the JDK's selectors, and by these elsewhere.
+ * The Netty event loops of a node's gRPC connections: native epoll where it is present, which takes
+ * less time per message, else the JDK's selectors.
  */
 public final class GrpcEventLoops implements AutoCloseable {
   private static final int THREADS = 2;

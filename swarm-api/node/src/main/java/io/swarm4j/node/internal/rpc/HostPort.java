@@ -48,7 +48,7 @@ public record HostPort(String host, int port) {
     return new InetSocketAddress(host, port);
   }
 
-  /** The same for whoever looks the name up with each connection. */
+  /** The same for a client that looks the name up with each connection. */
   public InetSocketAddress unresolved() {
     return InetSocketAddress.createUnresolved(host, port);
   }

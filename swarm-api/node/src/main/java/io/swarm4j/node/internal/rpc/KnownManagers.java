@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Where a node finds managers, and which of them it was last led to. Thread-safe. */
+/** The manager addresses that a node knows, with the last known leader first. Thread-safe. */
 public final class KnownManagers {
   private final Set<String> addresses = new LinkedHashSet<>();
   private final Consumer<List<String>> changed;

@@ -17,9 +17,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes calls that only the leader takes: follows from manager to manager to whoever leads, and
- * tries again while nobody does: once it is told of a leader, and after growing pauses.
- * Thread-safe; does not block.
+ * Calls the leader: follows redirects from manager to manager, and retries with backoff while none
+ * leads, or at once when it learns of a leader. Thread-safe; does not block.
  */
 public final class LeaderCalls implements AutoCloseable {
   private static final Duration ONE_TRY = Duration.ofSeconds(5);
@@ -66,7 +65,9 @@ public final class LeaderCalls implements AutoCloseable {
     return attempt.answer;
   }
 
-  /** Somebody leads now: calls that pause are made at once, to the one at {@code address} first. */
+  /**
+   * A manager leads now: calls that pause are made at once, to the one at {@code address} first.
+   */
   public void ledBy(String address) {
     managers.leads(address);
     loop.execute(() -> List.copyOf(pausing).forEach(Attempt::round));
@@ -120,7 +121,7 @@ public final class LeaderCalls implements AutoCloseable {
 
     private void step() {
       if (answer.isDone()) {
-        return; // nobody waits for it any more
+        return; // it was cancelled
       }
       HostPort target = next.poll();
       while (target != null && !tried.add(target)) {

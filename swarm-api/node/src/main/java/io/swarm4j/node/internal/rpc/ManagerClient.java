@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects to managers and makes single calls, those to one manager over one connection: to shake
- * hands takes many times as long as to answer. Thread-safe; only closing blocks, within bounds.
+ * The gRPC client for managers; unary calls to one manager share a connection, because a handshake
+ * takes many times as long as an answer. Thread-safe; only closing blocks, within bounds.
  */
 public final class ManagerClient implements AutoCloseable {
   /** What a manager may say in one message: all assignments of a node, with their secrets. */
@@ -92,7 +92,7 @@ public final class ManagerClient implements AutoCloseable {
       return known.channel;
     }
     if (known != null) {
-      known.channel.shutdown(); // calls under way go on
+      known.channel.shutdown(); // calls under way continue
     }
     ManagedChannel channel = open(address, present);
     kept.put(address, new Kept(channel, present));

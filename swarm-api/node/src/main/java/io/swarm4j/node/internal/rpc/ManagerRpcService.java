@@ -49,7 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a manager answers other nodes.
+ * Implements the methods of the node protocol on a manager.
  *
  * @param audit what is done through this manager
  * @param learned hears where a manager's copy of the log is

@@ -28,8 +28,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes of different processes say to each other: gRPC methods whose messages are records in
- * the store's own encoding, so that the objects of the in-memory protocol travel as they are.
+ * The gRPC methods and messages between nodes; messages are records in the store's own encoding, so
+ * that the objects of the in-memory protocol travel as they are.
  *
  * <p>The protocol's version is the {@link io.swarm4j.model.FeatureLevel}. Records only grow at
  * their end; messages that are new have a {@link io.swarm4j.model.SinceLevel} and are not sent to

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** A manager's end of the node API: where nodes and other managers call. */
+/** The gRPC server of a manager, which nodes and other managers call. */
 public final class NodeServer implements AutoCloseable {
   /** What a node may say in one message: a report of all its tasks. */
   private static final int LARGEST_MESSAGE = 8 << 20;

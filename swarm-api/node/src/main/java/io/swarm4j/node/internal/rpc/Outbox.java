@@ -6,7 +6,7 @@ import io.grpc.Status;
 import java.util.ArrayDeque;
 
 /**
- * What a manager says in one call, in order, no faster than the node reads. A node that lets too
+ * The bounded, ordered send queue of one streaming call, with flow control. A node that lets too
  * much gather is hung up on; it gets the whole state of things when it comes back. Thread-safe.
  */
 final class Outbox<A> {

@@ -9,8 +9,8 @@ import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 
 /**
- * Gzip whose first bytes say nothing. At level DEBUG, gRPC logs the first 64 bytes of what is sent;
- * in a request to join, the secret of the token would be among them.
+ * A gzip compressor that pads the start of each message. At level DEBUG, gRPC logs the first 64
+ * bytes of what is sent; in a request to join, the secret of the token would be among them.
  */
 final class PaddedGzipCompressor implements Compressor {
   private static final String GZIP = "gzip";

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that ends with the first message, to or from the caller, once the caller may no longer
- * make it.
+ * A streaming call that is authorized again with each message, and closed once the caller is no
+ * longer allowed to make it.
  */
 final class ReauthorizingCall<Q, A> extends SimpleForwardingServerCall<Q, A> {
   private final Supplier<@Nullable Status> judge;

@@ -11,7 +11,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** Carries records in the store's encoding; what cannot be read fails the call, not the process. */
+/**
+ * The gRPC marshaller of records in the store's encoding; an unreadable message fails the call, not
+ * the process.
+ */
 public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T> {
   private static final RecordCodec CODEC = RecordCodec.create();
 

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's way to its managers over the network: to the leader, by way of any of them. */
+/** An agent's transport to the leader over gRPC, found through any manager. */
 public final class RemoteManagers implements Managers {
   private static final Logger LOG = LoggerFactory.getLogger(RemoteManagers.class);
 

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the sessions of nodes in and hands them to the dispatcher of a manager that leads; others
- * lead the node to the leader.
+ * Accepts the session streams of agents and connects them to the leader's dispatcher; a follower
+ * redirects to the leader.
  *
  * <p>A node is heard message by message: the next one is asked for when the manager's loop has
  * dealt with the last.

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Leads the streams of managers that do not lead to the nodes, which have their sessions here.
+ * The leader's side of forwarded task streams: routes them from followers to the nodes.
  *
  * <p>How much may be under way is bounded by what the ends of each stream grant each other.
  */

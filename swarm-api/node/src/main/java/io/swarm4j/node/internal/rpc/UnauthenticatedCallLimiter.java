@@ -15,10 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds those short whom nobody vouches for yet: what they ask has to be small, to arrive soon, and
- * to come from few at a time.
- */
+/** Limits size, duration and concurrency of unauthenticated calls. */
 final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     implements ServerInterceptor {
   private static final int LARGEST_REQUEST = 64 << 10;

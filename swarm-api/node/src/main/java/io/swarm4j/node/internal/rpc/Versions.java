@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Versions of the node protocol that one side speaks; each side names its own when a call begins.
+ * The range of node protocol versions that one side speaks; each side names its own when a call
+ * begins.
  *
  * @param oldest at least 1
  * @param newest at least {@code oldest}
