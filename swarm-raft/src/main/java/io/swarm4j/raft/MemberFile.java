@@ -57,6 +57,11 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     }
   }
 
+  /** Whether the file is known not to be there; one that cannot be read just now is not missing. */
+  static boolean isMissing(Path directory) {
+    return Files.notExists(directory.resolve(NAME));
+  }
+
   void write(Path directory) {
     try {
       Files.createDirectories(directory);

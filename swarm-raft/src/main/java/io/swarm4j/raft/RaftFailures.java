@@ -1,5 +1,7 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
@@ -9,6 +11,7 @@ import org.apache.ratis.protocol.exceptions.ReadIndexException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
+import org.jspecify.annotations.Nullable;
 
 /** Says in the words of a swarm what Ratis refuses. */
 final class RaftFailures {
@@ -18,6 +21,59 @@ final class RaftFailures {
           + " more than half of the managers are online.";
 
   private RaftFailures() {}
+
+  /** Why a request has failed. */
+  static SwarmException of(Throwable failed) {
+    SwarmException known = explained(failed);
+    Throwable root = rootOf(failed);
+    return known != null ? known : new UnavailableException(explain(root), root);
+  }
+
+  /** Why a member has not started. */
+  static SwarmException ofStart(RaftOptions options, Throwable failed) {
+    SwarmException known = explained(failed);
+    if (known != null) {
+      return known;
+    }
+    SwarmException damage = Damage.in(options.directory(), failed);
+    if (damage != null) {
+      return damage;
+    }
+    return new UnavailableException(
+        String.format(
+            "manager %s could not start on %s: %s",
+            options.id(), options.directory(), rootOf(failed).getMessage()),
+        failed);
+  }
+
+  /** The reason in a swarm's own words, where there is one. */
+  private static @Nullable SwarmException explained(Throwable failed) {
+    for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+      if (cause instanceof SwarmException known) {
+        return known;
+      }
+    }
+    return null;
+  }
+
+  private static Throwable rootOf(Throwable failed) {
+    Throwable root = failed;
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
+    return root;
+  }
+
+  /** What a manager that has ended by itself says to all callers afterwards. */
+  static UnavailableException ended(String manager, Throwable cause) {
+    return new UnavailableException(
+        "manager "
+            + manager
+            + " takes no part in the swarm: "
+            + explain(cause)
+            + ". Start the node again",
+        cause);
+  }
 
   static String explain(Throwable failure) {
     if (failure instanceof NotLeaderException refused) {

@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
@@ -38,6 +39,10 @@ public final class RaftLog implements ReplicatedLog {
   private final Seal seal;
   private final Proposals proposals;
   private final ThreadFactory changes;
+
+  /** Held while a member starts or closes; taken before this object's lock. */
+  private final Object lifeCycle = new Object();
+
   private @Nullable RaftNode node;
   private boolean closed;
 
@@ -79,7 +84,11 @@ public final class RaftLog implements ReplicatedLog {
     Supplier<KeyRing> source = options.missingKeys();
     KeyRing known = options.keys().ring();
     if (source != null) {
-      known = known.and(source.get());
+      try {
+        known = known.and(source.get());
+      } catch (UnavailableException noAnswer) {
+        throw new KeysUnavailableException(noAnswer);
+      }
       options.keys().store(known);
     }
     return known;
@@ -137,11 +146,38 @@ public final class RaftLog implements ReplicatedLog {
    */
   @Override
   public void open(Replica replica) {
-    RaftNode starting = new RaftNode(options, replica, seal, proposals);
-    synchronized (this) {
-      node = starting;
+    start(new ResumedReplica(replica));
+  }
+
+  private void start(Replica replica) {
+    synchronized (lifeCycle) {
+      RaftNode starting = new RaftNode(options, replica, seal, proposals, () -> reopen(replica));
+      synchronized (this) {
+        node = starting;
+      }
+      starting.start();
     }
-    starting.start();
+  }
+
+  /** Lets a member that Ratis has closed wait for a leader that adds it, as after its start. */
+  private void reopen(Replica replica) {
+    synchronized (lifeCycle) {
+      RaftNode ended;
+      synchronized (this) {
+        ended = closed ? null : node;
+      }
+      if (ended == null) {
+        return;
+      }
+      LOG.info("manager {} is not in the group; it waits until a leader adds it", options.id());
+      ended.close();
+      try {
+        start(replica);
+      } catch (SwarmException failed) {
+        LOG.error("manager {} could not open its log again", options.id(), failed);
+        replica.failed(RaftFailures.ended(options.id(), failed));
+      }
+    }
   }
 
   @Override
@@ -265,17 +301,21 @@ public final class RaftLog implements ReplicatedLog {
 
   @Override
   public void close() {
-    RaftNode open;
     synchronized (this) {
       if (closed) {
         return;
       }
       closed = true;
-      open = node;
     }
     proposals.end("the log of manager " + options.id() + " is closed", null);
-    if (open != null) {
-      open.close();
+    synchronized (lifeCycle) {
+      RaftNode open;
+      synchronized (this) {
+        open = node;
+      }
+      if (open != null) {
+        open.close();
+      }
     }
   }
 }

@@ -21,12 +21,14 @@ import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -60,6 +62,7 @@ final class RaftNode implements AutoCloseable {
   private final RaftOptions options;
   private final RaftGroupId group;
   private final ReplicaStateMachine stateMachine;
+  private final Events events;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final LateEntries late = new LateEntries();
@@ -68,11 +71,18 @@ final class RaftNode implements AutoCloseable {
   private @Nullable RaftServer server;
   private volatile @Nullable Division division;
   private volatile @Nullable QuorumCheck quorum;
-  private volatile @Nullable UnavailableException lost;
+  private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
+  private volatile boolean closing;
 
-  RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals) {
+  /**
+   * Describes a member.
+   *
+   * @param reopen replaces this by a new one; run on a thread of its own
+   */
+  RaftNode(RaftOptions options, Replica replica, Seal seal, Proposals proposals, Runnable reopen) {
     HostGuard.raise();
     this.options = options;
+    this.events = new Events(reopen);
     this.group = RaftGroupId.valueOf(options.group());
     RaftSnapshots snapshots =
         new RaftSnapshots(
@@ -83,18 +93,11 @@ final class RaftNode implements AutoCloseable {
             this::compact);
     this.stateMachine =
         new ReplicaStateMachine(
-            replica,
-            seal,
-            snapshots,
-            proposals,
-            new KeyRotation(options.keys(), seal),
-            this::logFailed,
-            this::noteLevel,
-            commits::committed);
+            replica, seal, snapshots, proposals, new KeyRotation(options.keys(), seal), events);
   }
 
   /** Starts the server; on failure, nothing of it is left. */
-  void start() {
+  synchronized void start() {
     List<String> founders =
         new MemberFile(options.id(), options.group(), options.founders())
             .claim(options.directory())
@@ -102,7 +105,7 @@ final class RaftNode implements AutoCloseable {
     try {
       GroupFolders.tidy(options.directory(), options.group());
     } catch (IOException failed) {
-      throw startFailure(failed);
+      throw RaftFailures.ofStart(options, failed);
     }
     DiskSpace.check(options.directory());
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
@@ -135,8 +138,8 @@ final class RaftNode implements AutoCloseable {
           new QuorumCheck(own, options.time().newThreads("swarm-raft-" + options.id() + "-reads"));
       division = own;
       known.begin(own::lastCommitted);
-      Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-directory");
-      closeFirst(new DirectoryWatch(options.directory(), looks, stateMachine::logFailed)::close);
+      Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
+      closeFirst(new MemberWatch(options.directory(), own, looks, events)::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         closeFirst(new OpenConnections(new PeerConnections(built, group, own), loop)::close);
@@ -148,7 +151,7 @@ final class RaftNode implements AutoCloseable {
       }
     } catch (IOException | RuntimeException failed) {
       close();
-      throw startFailure(failed);
+      throw RaftFailures.ofStart(options, failed);
     }
   }
 
@@ -169,67 +172,85 @@ final class RaftNode implements AutoCloseable {
         .build();
   }
 
-  private SwarmException startFailure(Throwable failed) {
-    SwarmException known = explained(failed);
-    if (known != null) {
-      return known;
-    }
-    SwarmException damage = Damage.in(options.directory(), failed);
-    if (damage != null) {
-      return damage;
-    }
-    return new UnavailableException(
-        String.format(
-            "manager %s could not start on %s: %s",
-            options.id(), options.directory(), rootOf(failed).getMessage()),
-        failed);
-  }
-
-  /** The reason in a swarm's own words, where there is one. */
-  private static @Nullable SwarmException explained(Throwable failed) {
-    for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
-      if (cause instanceof SwarmException known) {
-        return known;
-      }
-    }
-    return null;
-  }
-
-  private static Throwable rootOf(Throwable failed) {
-    Throwable root = failed;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
-    return root;
-  }
-
   /**
    * Ends the server before it spoils what else is on the disk; another manager leads, if this one
    * did.
    */
-  private UnavailableException logFailed(Throwable cause) {
-    UnavailableException failure = DiskSpace.lost(options.id(), options.directory(), cause);
-    lost = failure;
-    LOG.error("{}", failure.getMessage(), cause);
-    options
-        .time()
-        .newThreads("swarm-raft-" + options.id() + "-lost")
-        .newThread(this::close)
-        .start();
-    return failure;
+  private void fail(UnavailableException failure) {
+    if (!closing && lost.compareAndSet(null, failure)) { // from now on no read is answered here
+      LOG.error("{}", failure.getMessage(), failure.getCause());
+      stateMachine.failed(failure);
+      beside("lost", this::close);
+    }
   }
 
-  /** The log goes on without the note, which the next start makes up for. */
-  private void noteLevel(int level) {
-    try {
-      MemberFile.reached(options.directory(), level);
-    } catch (SwarmException failed) {
-      LOG.warn("the feature level {} was not noted: {}", level, failed.getMessage());
+  private void beside(String name, Runnable work) {
+    options.time().newThreads("swarm-raft-" + options.id() + "-" + name).newThread(work).start();
+  }
+
+  /** What this member does about what its state machine and its health check report. */
+  private final class Events implements ReplicaStateMachine.Member, MemberWatch.Findings {
+    private final Runnable reopen;
+
+    Events(Runnable reopen) {
+      this.reopen = reopen;
+    }
+
+    @Override
+    public void storageOpened() {}
+
+    @Override
+    public void committed() {
+      commits.committed();
+    }
+
+    /** The log continues without the note, which the next start makes up for. */
+    @Override
+    public void levelRaised(int level) {
+      try {
+        MemberFile.reached(options.directory(), level);
+      } catch (SwarmException failed) {
+        LOG.warn("the feature level {} was not noted: {}", level, failed.getMessage());
+      }
+    }
+
+    @Override
+    public void logFailed(Throwable cause) {
+      fail(DiskSpace.lost(options.id(), options.directory(), cause));
+    }
+
+    @Override
+    public void applyFailed(Throwable cause) {
+      fail(RaftFailures.ended(options.id(), cause));
+    }
+
+    @Override
+    public void directoryDeleted() {
+      logFailed(
+          new IOException(
+              "the directory was deleted; what is confirmed is in memory, and a backup saves it"));
+    }
+
+    @Override
+    public void closedInGroup() {
+      fail(
+          new UnavailableException(
+              "manager "
+                  + options.id()
+                  + " takes no part in the swarm: its log was closed, because it was removed from"
+                  + " the managers or after an error that its output shows. Start the node again"));
+    }
+
+    @Override
+    public void closedOutsideGroup() {
+      if (!closing && lost.get() == null) {
+        beside("reopen", reopen);
+      }
     }
   }
 
   private Division division() {
-    UnavailableException failure = lost;
+    UnavailableException failure = lost.get();
     if (failure != null) {
       throw new UnavailableException(String.valueOf(failure.getMessage()), failure);
     }
@@ -268,6 +289,10 @@ final class RaftNode implements AutoCloseable {
     return stateMachine.getLastAppliedTermIndex().getTerm();
   }
 
+  private UnavailableException closed() {
+    return new UnavailableException("manager " + options.id() + " is closed");
+  }
+
   private UnavailableException notStarted() {
     return new UnavailableException("manager " + options.id() + " is not started");
   }
@@ -282,7 +307,14 @@ final class RaftNode implements AutoCloseable {
             .setMessage(message)
             .setType(type)
             .build();
-    return ask(() -> division().requests().submitClientRequestAsync(request));
+    return ask(() -> division().requests().submitClientRequestAsync(request))
+        .thenApply(
+            reply -> {
+              if (ReplicaStateMachine.isNotApplied(reply.getMessage())) {
+                throw Objects.requireNonNullElseGet(lost.get(), this::closed);
+              }
+              return reply;
+            });
   }
 
   CompletionStage<@Nullable Void> change(MembershipChange change) {
@@ -355,7 +387,7 @@ final class RaftNode implements AutoCloseable {
     division();
     RaftServer present = server;
     if (present == null) {
-      throw new UnavailableException("manager " + options.id() + " is closed");
+      throw closed();
     }
     return present;
   }
@@ -387,26 +419,22 @@ final class RaftNode implements AutoCloseable {
     try {
       reply = call.make();
     } catch (IOException | RuntimeException refused) {
-      return CompletableFuture.failedFuture(failure(refused));
+      return CompletableFuture.failedFuture(RaftFailures.of(refused));
     }
     return reply.handle(
         (answer, broken) -> {
           Throwable failed = broken != null ? broken : answer.getException();
           if (failed != null) {
-            throw new CompletionException(failure(failed));
+            throw new CompletionException(RaftFailures.of(failed));
           }
           return answer;
         });
   }
 
-  private static SwarmException failure(Throwable failed) {
-    SwarmException known = explained(failed);
-    Throwable root = rootOf(failed);
-    return known != null ? known : new UnavailableException(RaftFailures.explain(root), root);
-  }
-
   @Override
   public synchronized void close() {
+    closing = true;
+    stateMachine.stopWaiting();
     RaftServer open = server;
     server = null;
     if (open != null) {
@@ -425,7 +453,9 @@ final class RaftNode implements AutoCloseable {
       open.close();
       // Only now, lest the others wait for a leader that writes. Within one JVM, entries are
       // repeated by code that is compiled already.
-      if (options.transport() instanceof RaftTransport.Tcp && division != null && lost == null) {
+      if (options.transport() instanceof RaftTransport.Tcp
+          && division != null
+          && lost.get() == null) {
         stateMachine.prepareNextStart();
       }
     } catch (IOException | RuntimeException failed) {

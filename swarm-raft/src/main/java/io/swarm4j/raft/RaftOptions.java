@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param timing when elections begin
  * @param keys what entries and snapshots are encrypted with; all members have the same keys
  * @param missingKeys asked for the keys of a manager that is up to date when something is encrypted
- *     under a key that this manager does not know; may block. Null if nobody can be asked
+ *     under a key that this manager does not know; may block. Asked again if it throws {@link
+ *     io.swarm4j.model.UnavailableException}. Null if there is no manager to ask
  * @param snapshotAfter bytes of entries from which the next snapshot is due; more if the last
  *     snapshot was larger
  * @param time source of threads and chance; real time only

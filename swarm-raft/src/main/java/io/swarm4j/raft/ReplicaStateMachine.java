@@ -11,8 +11,8 @@ import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
-import java.util.function.IntConsumer;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -42,6 +42,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   private static final Message ACCEPTED = Message.EMPTY;
   private static final Message REFUSED = Message.valueOf("refused");
+  private static final Message NOT_APPLIED = Message.valueOf("not applied");
+  private static final long KEYS_RETRY_MILLIS = 500;
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaStateMachine.class);
 
   private final Replica replica;
@@ -49,37 +51,48 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final RaftSnapshots snapshots;
   private final Proposals proposals;
   private final KeyRotation rotation;
-  private final Function<Throwable, UnavailableException> onLogFailed;
-  private final IntConsumer onLevel;
-  private final Runnable onApplied;
+  private final Member member;
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private final Object calls = new Object();
   private long revision;
   private boolean leading;
   private int featureLevel;
 
-  /**
-   * Makes the state machine of one member.
-   *
-   * @param onLevel told the feature level of the state before it is handed over, when it was raised
-   * @param onApplied told of each committed entry; must not block
-   */
+  /** An entry or a snapshot was not applied, so nothing behind it may be. */
+  private volatile boolean halted;
+
+  /** What the state machine tells its member. No method may block for long. */
+  interface Member {
+
+    /** Ratis has opened the storage, and has neither voted nor appended since. */
+    void storageOpened();
+
+    /** An entry is committed. */
+    void committed();
+
+    /** The feature level of the state was raised; told before the state is handed over. */
+    void levelRaised(int level);
+
+    /** The log cannot be written. */
+    void logFailed(Throwable cause);
+
+    /** An entry or a snapshot cannot be applied. */
+    void applyFailed(Throwable cause);
+  }
+
   ReplicaStateMachine(
       Replica replica,
       Seal seal,
       RaftSnapshots snapshots,
       Proposals proposals,
       KeyRotation rotation,
-      Function<Throwable, UnavailableException> onLogFailed,
-      IntConsumer onLevel,
-      Runnable onApplied) {
+      Member member) {
     this.replica = replica;
     this.seal = seal;
     this.snapshots = snapshots;
     this.proposals = proposals;
     this.rotation = rotation;
-    this.onLogFailed = onLogFailed;
-    this.onLevel = onLevel;
-    this.onApplied = onApplied;
+    this.member = member;
   }
 
   /** Whether the reply to a write says that replicas did not accept it. */
@@ -91,6 +104,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage)
       throws IOException {
     super.initialize(server, group, storage);
+    member.storageOpened();
     snapshots.open(storage);
     load();
   }
@@ -104,7 +118,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
   @Override
   public void reinitialize() throws IOException {
     snapshots.reopen();
-    load();
+    var unused =
+        apply(
+            () -> {
+              load();
+              return ACCEPTED;
+            });
     getLifeCycle().transition(LifeCycle.State.STARTING);
     getLifeCycle().transition(LifeCycle.State.RUNNING);
   }
@@ -163,12 +182,60 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
-    onApplied.run();
+    member.committed();
+    return apply(() -> applyEntry(transaction));
+  }
+
+  private interface Step {
+    Message run() throws IOException;
+  }
+
+  /**
+   * Applies an entry or a snapshot, and tries again while the keys for it cannot be fetched. Throws
+   * nothing: Ratis would close the member for good, and tell neither the store nor its callers.
+   */
+  private CompletableFuture<Message> apply(Step step) {
+    for (int tries = 0; !halted; tries++) {
+      try {
+        return CompletableFuture.completedFuture(step.run());
+      } catch (KeysUnavailableException later) {
+        if (tries == 0) {
+          LOG.warn("{} lacks a data key, and keeps asking: {}", getId(), later.getMessage());
+        }
+        halted = isStoppedWithin(KEYS_RETRY_MILLIS);
+      } catch (IOException | RuntimeException failed) {
+        halted = true;
+        member.applyFailed(failed);
+      }
+    }
+    return CompletableFuture.completedFuture(NOT_APPLIED);
+  }
+
+  private boolean isStoppedWithin(long millis) {
+    try {
+      return stopped.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      return true;
+    }
+  }
+
+  /** Ends the wait for keys, for which Ratis's close would wait. */
+  void stopWaiting() {
+    stopped.countDown();
+  }
+
+  /** Whether a write or a read got this reply from a state machine that applies nothing more. */
+  static boolean isNotApplied(Message reply) {
+    return NOT_APPLIED.getContent().equals(reply.getContent());
+  }
+
+  private Message applyEntry(TransactionContext transaction) {
     LogEntryProto entry = transaction.getLogEntry();
     TermIndex at = TermIndex.valueOf(entry.getTerm(), entry.getIndex());
     ByteBuffer data = entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer();
     if (KeyRotation.isOne(data)) {
-      return CompletableFuture.completedFuture(rotate(data, at) ? ACCEPTED : REFUSED);
+      return rotate(data, at) ? ACCEPTED : REFUSED;
     }
     List<LogEntry> entries =
         transaction.getStateMachineContext() instanceof Proposal own
@@ -183,7 +250,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       updateLastAppliedTermIndex(at);
       snapshots.applied(at, revision, data.remaining(), replica);
     }
-    return CompletableFuture.completedFuture(accepted ? ACCEPTED : REFUSED);
+    return accepted ? ACCEPTED : REFUSED;
   }
 
   private boolean rotate(ByteBuffer entry, TermIndex at) {
@@ -230,7 +297,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private void note(Cluster cluster) {
     if (cluster.featureLevel() > featureLevel) {
       featureLevel = cluster.featureLevel();
-      onLevel.accept(featureLevel);
+      member.levelRaised(featureLevel);
     }
   }
 
@@ -238,8 +305,8 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     // Without a term it is no entry, but has come with a snapshot that is not installed yet.
-    if (term > 0 && index > getLastAppliedTermIndex().getIndex()) {
-      onApplied.run();
+    if (!halted && term > 0 && index > getLastAppliedTermIndex().getIndex()) {
+      member.committed();
       updateLastAppliedTermIndex(term, index);
       synchronized (calls) {
         replica.termBegan(term); // a leader begins with the configuration
@@ -253,7 +320,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
       RaftServer server = getServer().join();
       try {
         var info = server.getDivision(getGroupId()).getInfo();
-        if (info.isLeader()) { // else the loss was told already
+        if (info.isLeader() && !halted) { // else the loss was told already
           leading = true;
           proposals.begin(info.getCurrentTerm());
           replica.leadershipGained(info.getCurrentTerm());
@@ -284,21 +351,20 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
-    logFailed(cause);
+    member.logFailed(cause);
   }
 
-  /** This manager takes part no more: what it writes does not last. */
-  void logFailed(Throwable cause) {
-    UnavailableException failure = onLogFailed.apply(cause); // from now on nobody reads here
+  /** Tells the replica that this manager takes part no more. */
+  void failed(UnavailableException why) {
     notifyNotLeader(List.of());
     synchronized (calls) {
-      replica.failed(failure);
+      replica.failed(why);
     }
   }
 
   /** Completes at once: a read only has to know that all before it has been applied. */
   @Override
   public CompletableFuture<Message> query(Message request) {
-    return CompletableFuture.completedFuture(Message.EMPTY);
+    return CompletableFuture.completedFuture(halted ? NOT_APPLIED : Message.EMPTY);
   }
 }

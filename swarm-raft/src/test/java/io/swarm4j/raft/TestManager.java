@@ -6,6 +6,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.StoreTransaction;
@@ -28,6 +29,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
   private boolean leading;
   private int restored;
   private int lost;
+  private UnavailableException failure;
 
   TestManager(RaftOptions options) {
     this(new RaftLog(options));
@@ -115,6 +117,17 @@ final class TestManager implements Log.Replica, AutoCloseable {
     leading = false;
     lost++;
     notifyAll();
+  }
+
+  @Override
+  public synchronized void failed(UnavailableException why) {
+    failure = why;
+    notifyAll();
+  }
+
+  /** Why the log has ended by itself; null if it has not. */
+  synchronized UnavailableException failure() {
+    return failure;
   }
 
   @Override

@@ -43,7 +43,9 @@ public final class QuorumCheck {
   /** Asks all members for their term, by messages that are sent after this call. */
   public Round begin() {
     Round round = new Round();
-    division.ratis().getRaftConf().getCurrentPeers().forEach(round::termOf);
+    for (RaftPeer member : division.ratis().getRaftConf().getCurrentPeers()) {
+      var unused = round.termOf(member); // the round keeps it
+    }
     return round;
   }
 

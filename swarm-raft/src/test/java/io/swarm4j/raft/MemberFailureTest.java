@@ -1,0 +1,129 @@
+package io.swarm4j.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.seal.KeyRing;
+import java.nio.file.Path;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A member that cannot continue recovers by itself, or says that it has failed. */
+@Timeout(60)
+class MemberFailureTest {
+  @TempDir private Path directory;
+  private TestGroup group;
+  private TestManager leader;
+
+  @BeforeEach
+  void found() throws Exception {
+    group = new TestGroup(directory).snapshotAfter(2048).found("a");
+    leader = group.awaitLeader();
+    leader.writeAndAwait("first");
+  }
+
+  @AfterEach
+  void close() {
+    group.close();
+  }
+
+  /** A newcomer that gets a snapshot under a key that it does not have. */
+  private TestManager joinAfterRotation(Supplier<KeyRing> keys) throws Exception {
+    leader.log.rotateKeys().toCompletableFuture().get();
+    for (int i = 1; group.hasEntriesOfTheBeginning("a"); i++) {
+      leader.writeAndAwait("s" + i);
+    }
+    TestManager newcomer = group.start(group.options("b").withMissingKeys(keys));
+    var unused = leader.log.add("b");
+    return newcomer;
+  }
+
+  @Test
+  void missedKeysAreAskedForUntilTheyCome() throws Exception {
+    AtomicInteger questions = new AtomicInteger();
+
+    TestManager newcomer =
+        joinAfterRotation(
+            () -> {
+              if (questions.incrementAndGet() < 3) {
+                throw new UnavailableException("no manager leads");
+              }
+              return leader.log.keys();
+            });
+
+    newcomer.await("the state", copy -> copy.has("first"));
+    assertThat(newcomer.failure()).isNull();
+  }
+
+  @Test
+  void aMemberThatWaitsForKeysCanBeClosed() throws Exception {
+    CountDownLatch asked = new CountDownLatch(1);
+    TestManager newcomer =
+        joinAfterRotation(
+            () -> {
+              asked.countDown();
+              throw new UnavailableException("no manager leads");
+            });
+    asked.await();
+
+    group.stop("b");
+
+    assertThat(newcomer.has("first")).isFalse();
+    assertThat(newcomer.failure()).isNull();
+  }
+
+  @Test
+  void whatCannotBeAppliedIsToldAndNoReadIsAnswered() throws Exception {
+    TestManager newcomer =
+        joinAfterRotation(
+            () -> {
+              throw new IllegalStateException("the vault is gone");
+            });
+
+    newcomer.await("the failure", copy -> copy.failure() != null);
+
+    assertThat(newcomer.failure()).hasMessageContainingAll("takes no part", "the vault is gone");
+    assertThatThrownBy(() -> newcomer.log.barrier().toCompletableFuture().get())
+        .hasMessageContaining("the vault is gone");
+  }
+
+  @Test
+  void aMemberThatRatisClosesSaysSo() throws Exception {
+    division("a").close();
+
+    leader.await("the failure", copy -> copy.failure() != null);
+
+    assertThat(leader.failure()).hasMessageContainingAll("manager a", "Start the node again");
+    assertThat(leader.leads()).isFalse();
+  }
+
+  @Test
+  void aNewcomerThatRatisClosesIsOpenedAgainAndCanBeAdded() throws Exception {
+    TestManager newcomer = group.start(group.options("b"));
+    RaftServer first = server("b");
+
+    division("b").close();
+
+    newcomer.await("a new server", copy -> server("b") != null && server("b") != first);
+    leader.log.add("b").toCompletableFuture().get();
+    newcomer.await("the state", copy -> copy.has("first"));
+    assertThat(newcomer.failure()).isNull();
+  }
+
+  private RaftServer server(String id) {
+    return group.network.reach(id, id);
+  }
+
+  private RaftServer.Division division(String id) throws Exception {
+    return server(id).getDivision(RaftGroupId.valueOf(leader.log.group()));
+  }
+}
