@@ -20,6 +20,20 @@ final class Damage {
         found);
   }
 
+  static CorruptDataException missing(String part) {
+    return new CorruptDataException(
+        part
+            + " is missing. Bring it back, or move the manager's data directory aside and let it"
+            + " join again, or restore a backup");
+  }
+
+  static CorruptDataException unknown(Path file) {
+    return new CorruptDataException(
+        file
+            + " is no file of a manager's log that this version knows. Give it its former name if"
+            + " it was renamed, start the version that wrote it, or move it out of the directory");
+  }
+
   /** Whether Ratis reports what a damaged file leads to; null if not. */
   static @Nullable CorruptDataException in(Path directory, Throwable failed) {
     for (Throwable cause = failed; cause != null; cause = cause.getCause()) {

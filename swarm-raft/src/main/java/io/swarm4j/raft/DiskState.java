@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.LogEntry;
@@ -12,25 +13,20 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
@@ -43,8 +39,8 @@ final class DiskState {
   private final MemberFile member;
   private final TreeSet<String> members = new TreeSet<>();
   private View state = View.EMPTY;
-  private long index = -1;
-  private long term;
+  private TermIndex last = TermIndex.valueOf(0, -1);
+  private long membersIndex = -1;
   private long firstTerm;
 
   private DiskState(Path directory, KeyRing keys) {
@@ -88,12 +84,9 @@ final class DiskState {
     return state;
   }
 
-  long index() {
-    return index;
-  }
-
-  long term() {
-    return term;
+  /** The last entry, be it in the log or in the snapshot. Raft compares logs by it. */
+  TermIndex last() {
+    return last;
   }
 
   /** Term of the very first entry, while it is in the log. */
@@ -102,9 +95,9 @@ final class DiskState {
   }
 
   private void read() throws IOException {
-    Path group = directory.resolve(member.group().toString());
-    if (!Files.exists(group)) {
-      return; // was never started
+    Path group = GroupFolders.of(directory, member.group());
+    if (Files.notExists(group)) {
+      throw Damage.missing(group.toString());
     }
     try (FileChannel lock =
         FileChannel.open(
@@ -112,9 +105,17 @@ final class DiskState {
       if (lock.tryLock() == null) {
         throw running();
       }
-      readConfiguration(group.resolve("current").resolve("raft-meta.conf"));
-      readSnapshot(group.resolve("sm"));
-      for (LogSegmentPath segment : segments(group.resolve("current"))) {
+      LogFiles files = LogFiles.of(group);
+      LogEntryProto configuration = files.configuration();
+      if (configuration != null) {
+        takeMembers(configuration);
+      }
+      Path snapshot = files.snapshot();
+      if (snapshot != null) {
+        state = new SnapshotFile(seal).read(snapshot);
+        last = LogFiles.lastEntryOf(snapshot);
+      }
+      for (LogSegmentPath segment : files.segments()) {
         read(segment);
       }
     } catch (OverlappingFileLockException ownProcess) {
@@ -127,53 +128,13 @@ final class DiskState {
         "manager " + member.id() + " in " + directory + " is running; stop it first");
   }
 
-  private void readConfiguration(Path file) throws IOException {
-    if (Files.exists(file)) {
-      try (InputStream in = Files.newInputStream(file)) {
-        take(LogEntryProto.parseFrom(in).getConfigurationEntry());
-      }
-    }
-  }
-
-  private void take(RaftConfigurationProto configuration) {
-    if (configuration.getPeersCount() > 0) {
+  private void takeMembers(LogEntryProto entry) {
+    RaftConfigurationProto configuration = entry.getConfigurationEntry();
+    if (configuration.getPeersCount() > 0 && entry.getIndex() >= membersIndex) {
+      membersIndex = entry.getIndex();
       members.clear();
       configuration.getPeersList().forEach(peer -> members.add(peer.getId().toStringUtf8()));
     }
-  }
-
-  private void readSnapshot(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.list(folder)) {
-      List<Path> snapshots =
-          files
-              .filter(
-                  file ->
-                      SimpleStateMachineStorage.SNAPSHOT_REGEX
-                          .matcher(file.getFileName().toString())
-                          .matches())
-              .sorted(Comparator.comparing(DiskState::indexOf).reversed())
-              .toList();
-      if (!snapshots.isEmpty()) {
-        state = new SnapshotFile(seal).read(snapshots.get(0));
-        index = indexOf(snapshots.get(0));
-      }
-    }
-  }
-
-  private static long indexOf(Path snapshot) {
-    return SimpleStateMachineStorage.getTermIndexFromSnapshotFile(snapshot.toFile()).getIndex();
-  }
-
-  private static List<LogSegmentPath> segments(Path folder) throws IOException {
-    List<LogSegmentPath> segments = new ArrayList<>();
-    try (Stream<Path> files = Files.list(folder)) {
-      files.map(LogSegmentPath::matchLogSegment).filter(Objects::nonNull).forEach(segments::add);
-    }
-    segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
-    return segments;
   }
 
   private void read(LogSegmentPath segment) throws IOException {
@@ -191,17 +152,20 @@ final class DiskState {
   }
 
   private void apply(LogEntryProto entry) {
-    if (entry.hasConfigurationEntry()) {
-      take(entry.getConfigurationEntry());
-    }
     if (entry.getIndex() == 0) {
       firstTerm = entry.getTerm();
     }
-    if (entry.getIndex() <= index) {
+    // Behind a snapshot that a later leader has sent, entries of an earlier term may be left.
+    if (entry.getIndex() <= last.getIndex() || entry.getTerm() < last.getTerm()) {
       return;
     }
-    index = entry.getIndex();
-    term = entry.getTerm();
+    if (entry.getIndex() > last.getIndex() + 1) {
+      throw Damage.missing("entry " + (last.getIndex() + 1) + " of the log in " + directory);
+    }
+    last = TermIndex.valueOf(entry.getTerm(), entry.getIndex());
+    if (entry.hasConfigurationEntry()) {
+      takeMembers(entry);
+    }
     if (entry.hasStateMachineLogEntry()) {
       apply(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
     }
@@ -213,7 +177,7 @@ final class DiskState {
       return;
     }
     for (LogEntry next : Batch.split(seal.open(data, ReplicaStateMachine.ENTRY))) {
-      if (next.term() == term && next.revision() == state.revision() + 1) {
+      if (ReplicaStateMachine.follows(next, last, state.revision(), directory)) {
         state = state.after(next);
       }
     }

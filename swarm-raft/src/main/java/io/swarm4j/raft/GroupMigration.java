@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.View;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
@@ -47,6 +48,9 @@ final class GroupMigration {
     }
     try (Stream<Path> folders = Files.list(directory)) {
       for (Path folder : folders.filter(Files::isDirectory).toList()) {
+        if (FileTrees.name(folder).endsWith(SUPERSEDED)) {
+          continue;
+        }
         MemberFile.read(folder)
             .filter(member -> member.id().equals(folder.getFileName().toString()))
             .ifPresent(member -> found.put(member.id(), member));
@@ -61,15 +65,7 @@ final class GroupMigration {
   /** Whether a manager was stopped before it first began: it has keys, but no log. */
   boolean neverBegan(String manager) {
     Path own = directory.resolve(manager);
-    if (!KeyVault.isIn(own)) {
-      return false;
-    }
-    try (Stream<Path> files = Files.list(own)) {
-      return files.noneMatch(Files::isDirectory);
-    } catch (IOException failed) {
-      throw new UnavailableException(
-          own + " cannot be read: " + FileErrors.reason(failed, own), failed);
-    }
+    return KeyVault.isIn(own) && MemberFile.read(own).isEmpty();
   }
 
   /**
@@ -77,11 +73,12 @@ final class GroupMigration {
    *
    * @throws ConflictException if too few of them are there to know
    */
-  View newestState(Map<String, MemberFile> members) {
+  View newestState(Map<String, MemberFile> found) {
+    Map<String, MemberFile> members = ofPresentGroup(found);
     DiskState newest =
         members.keySet().stream()
             .map(this::read)
-            .max(Comparator.comparingLong(DiskState::term).thenComparingLong(DiskState::index))
+            .max(Comparator.comparing(DiskState::last))
             .orElseThrow();
     List<String> missing =
         newest.members().stream()
@@ -105,6 +102,35 @@ final class GroupMigration {
     return newest.state();
   }
 
+  /**
+   * Leaves out the managers of a group that another one has replaced: terms and indexes of
+   * different groups cannot be compared.
+   *
+   * @throws ConflictException if it is not known which group is the later one
+   */
+  private Map<String, MemberFile> ofPresentGroup(Map<String, MemberFile> found) {
+    Map<String, MemberFile> present = new TreeMap<>(found);
+    present.values().removeIf(member -> isReplaced(member.group(), found));
+    if (present.values().stream().map(MemberFile::group).distinct().count() != 1) {
+      throw new ConflictException(
+          directory
+              + " has managers of different groups: "
+              + found.values().stream().map(one -> one.id() + " of " + one.group()).toList()
+              + ". Move the folders of all groups but one out of it");
+    }
+    return present;
+  }
+
+  private boolean isReplaced(UUID group, Map<String, MemberFile> found) {
+    return found.values().stream()
+        .filter(other -> !other.group().equals(group))
+        .anyMatch(
+            other ->
+                GroupFolders.hasLeft(directory.resolve(other.id()), group)
+                    || Files.exists(
+                        directory.resolve(other.id() + SUPERSEDED).resolve(group.toString())));
+  }
+
   private DiskState read(String member) {
     Path own = directory.resolve(member);
     return DiskState.read(own, KeyVault.open(own, null).ring());
@@ -115,11 +141,12 @@ final class GroupMigration {
     Chance chance = Chance.secure();
     Path workshop = directory.resolve(UNFINISHED);
     try {
-      TreeDeletion.delete(workshop);
+      FileTrees.delete(workshop);
       Map<String, Path> folders = new LinkedHashMap<>();
       managers.forEach(manager -> folders.put(manager, workshop.resolve(manager)));
       UUID group = new UUID(chance.nextLong(), chance.nextLong());
       Seeding.seed(folders, group, KeyRing.create(chance), state, time);
+      SafeFile.syncDirectory(workshop);
       Files.move(workshop, directory.resolve(NEXT), StandardCopyOption.ATOMIC_MOVE);
       SafeFile.syncDirectory(directory);
     } catch (IOException failed) {
@@ -156,8 +183,8 @@ final class GroupMigration {
         }
         Files.move(next.resolve(manager), place);
       }
-      TreeDeletion.delete(next);
       SafeFile.syncDirectory(directory);
+      FileTrees.delete(next);
     } catch (IOException failed) {
       throw new UnavailableException(
           "the swarm in "
@@ -172,7 +199,7 @@ final class GroupMigration {
 
   private static void setAside(Path folder) throws IOException {
     Path aside = folder.resolveSibling(folder.getFileName() + SUPERSEDED);
-    TreeDeletion.delete(aside);
+    FileTrees.delete(aside);
     Files.move(folder, aside);
   }
 }

@@ -52,7 +52,7 @@ public final class JvmRaftLogs implements ReplicatedLogs {
     for (String manager : managers) {
       Path own = directory.resolve(manager);
       KeyVault vault =
-          KeyVault.isIn(own)
+          KeyVault.isIn(own) || members.containsKey(manager)
               ? KeyVault.open(own, null)
               : KeyVault.create(own, keys != null ? keys : KeyRing.create(Chance.secure()));
       keys = vault.ring();

@@ -4,6 +4,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.UnknownLevelException;
+import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.seal.FileErrors;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Says whose log a directory holds: the manager's identity, its group, and the group's founders if
@@ -29,18 +31,31 @@ import java.util.UUID;
 record MemberFile(String id, UUID group, List<String> founders, int featureLevel) {
   private static final String NAME = "member";
 
+  /** What a first start that was cut short leaves, besides an empty group. */
+  private static final Pattern OF_A_NEW_ONE = Pattern.compile("data-keys.*|member\\.tmp");
+
   /** Of a log that is new. */
   MemberFile(String id, UUID group, List<String> founders) {
     this(id, group, founders, FeatureLevel.FIRST);
   }
 
-  /** What a directory says, if it is a manager's at all. */
+  /**
+   * What a directory says, if it is a manager's at all. The file is written once Ratis has made its
+   * storage, and before that gets a vote or an entry; so neither is there without the other.
+   *
+   * @throws CorruptDataException if it is damaged, or missing beside a log
+   */
   static Optional<MemberFile> read(Path directory) {
     Path file = directory.resolve(NAME);
-    if (!Files.exists(file)) {
-      return Optional.empty();
-    }
     try {
+      if (!Files.exists(file)) {
+        for (Path folder : FileTrees.list(directory)) {
+          if (GroupFolders.isOne(folder) && LogFiles.holdsData(folder)) {
+            throw Damage.missing(file.toString());
+          }
+        }
+        return Optional.empty();
+      }
       String[] lines = Files.readString(file).split("\n", -1);
       List<String> founders = lines[2].isEmpty() ? List.of() : List.of(lines[2].split(" "));
       int level = lines[3].isEmpty() ? FeatureLevel.FIRST : Integer.parseInt(lines[3]);
@@ -88,17 +103,21 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
   }
 
   /**
-   * Takes a directory for a manager: makes it this one's if it is new.
+   * Verifies that a directory is this manager's, or new. Changes nothing.
    *
-   * @return what the directory says then, with the founders of its first time
+   * @return what the directory says, with the founders of its first time; empty if it is new
    * @throws ConflictException if it belongs to another manager or group
    * @throws NewerDataException if only a newer version reads it
    */
-  MemberFile claim(Path directory) {
+  Optional<MemberFile> verify(Path directory) throws IOException {
     Optional<MemberFile> found = read(directory);
     if (found.isEmpty()) {
-      write(directory);
-      return this;
+      for (Path file : FileTrees.list(directory)) {
+        if (!OF_A_NEW_ONE.matcher(FileTrees.name(file)).matches() && !GroupFolders.isOne(file)) {
+          throw Damage.unknown(file);
+        }
+      }
+      return found;
     }
     MemberFile present = found.get();
     if (!present.id.equals(id) || !present.group.equals(group)) {
@@ -112,7 +131,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
       UnknownLevelException newer = new UnknownLevelException(present.featureLevel);
       throw new NewerDataException(directory + ": " + newer.getMessage(), newer);
     }
-    return present;
+    return found;
   }
 
   /** Notes the feature level of the state, unless the directory says so already. */

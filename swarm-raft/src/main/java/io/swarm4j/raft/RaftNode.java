@@ -17,9 +17,12 @@ import io.swarm4j.raft.internal.ratis.QuorumCheck;
 import io.swarm4j.raft.internal.ratis.RatisClasses;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.store.Log.Replica;
+import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -98,15 +101,7 @@ final class RaftNode implements AutoCloseable {
 
   /** Starts the server; on failure, nothing of it is left. */
   synchronized void start() {
-    List<String> founders =
-        new MemberFile(options.id(), options.group(), options.founders())
-            .claim(options.directory())
-            .founders();
-    try {
-      GroupFolders.tidy(options.directory(), options.group());
-    } catch (IOException failed) {
-      throw RaftFailures.ofStart(options, failed);
-    }
+    List<String> founders = prepareDirectory().founders();
     DiskSpace.check(options.directory());
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
@@ -155,6 +150,27 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
+  /** Refuses a directory that is not this member's or not whole, before anything is changed. */
+  private MemberFile prepareDirectory() {
+    Path directory = options.directory();
+    try {
+      Optional<MemberFile> found = newMember().verify(directory);
+      if (found.isPresent()) {
+        Path folder = GroupFolders.of(directory, options.group());
+        LogFiles.of(folder);
+        LogFiles.restoreSnapshots(folder);
+      }
+      GroupFolders.tidy(Files.createDirectories(directory), options.group());
+      return found.orElseGet(this::newMember);
+    } catch (IOException failed) {
+      throw RaftFailures.ofStart(options, failed);
+    }
+  }
+
+  private MemberFile newMember() {
+    return new MemberFile(options.id(), options.group(), options.founders());
+  }
+
   /** Has something end with this, before all that it stands on. */
   private void closeFirst(Runnable end) {
     Runnable rest = companions;
@@ -197,7 +213,13 @@ final class RaftNode implements AutoCloseable {
     }
 
     @Override
-    public void storageOpened() {}
+    public void storageOpened() {
+      if (MemberFile.isMissing(options.directory())) {
+        Path folder = GroupFolders.of(options.directory(), options.group());
+        List.of(folder.resolve(LogFiles.ENTRIES), folder).forEach(SafeFile::syncDirectory);
+        newMember().write(options.directory());
+      }
+    }
 
     @Override
     public void committed() {

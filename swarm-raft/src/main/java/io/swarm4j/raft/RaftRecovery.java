@@ -46,8 +46,8 @@ public final class RaftRecovery {
         disk.member().group(),
         disk.members().stream().filter(member -> !member.equals(survivor)).toList(),
         disk.state(),
-        disk.index(),
-        disk.term());
+        disk.last().getIndex(),
+        disk.last().getTerm());
   }
 
   /**
@@ -60,23 +60,26 @@ public final class RaftRecovery {
    */
   public static UUID forceNewGroup(RecoveryPlan plan, KeyVault keys, Time time) {
     RecoveryPlan now = plan(plan.directory(), keys);
-    if (!now.group().equals(plan.group()) || now.lastIndex() != plan.lastIndex()) {
+    if (!now.group().equals(plan.group())
+        || now.lastIndex() != plan.lastIndex()
+        || now.lastTerm() != plan.lastTerm()) {
       throw new ConflictException(
           plan.directory() + " has changed since the plan was made; look at it again");
     }
     UUID group = randomGroup();
     Path workshop = plan.directory().resolve("recovery.tmp");
     try {
-      TreeDeletion.delete(workshop);
+      FileTrees.delete(workshop);
       Seeding.seed(workshop, plan.survivor(), group, keys.ring(), plan.state(), time);
       Files.move(
           workshop.resolve(group.toString()),
           GroupFolders.ready(plan.directory(), group),
           StandardCopyOption.ATOMIC_MOVE);
+      SafeFile.syncDirectory(plan.directory());
       // From here on the new group is in force: the next start puts the folders in their places.
       new MemberFile(plan.survivor(), group, List.of(plan.survivor())).write(plan.directory());
       GroupFolders.tidy(plan.directory(), group);
-      TreeDeletion.delete(workshop);
+      FileTrees.delete(workshop);
     } catch (IOException failed) {
       throw new UnavailableException(
           "the new group could not be made in "

@@ -3,8 +3,10 @@ package io.swarm4j.raft;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.View;
 import io.swarm4j.store.file.HistoryRoom;
+import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -72,6 +74,8 @@ final class RaftSnapshots implements AutoCloseable {
   private final Supplier<Instant> clock;
   private final Runnable onTaken;
   private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+  private volatile @Nullable Path folder;
+  private volatile @Nullable Path received;
   private long bytesSince;
   private long lastSize;
   private long due;
@@ -112,14 +116,26 @@ final class RaftSnapshots implements AutoCloseable {
 
   void open(RaftStorage raft) throws IOException {
     storage.init(raft);
-    Path halfReceived = raft.getStorageDir().getTmpDir().toPath();
-    if (Files.exists(halfReceived)) {
-      TreeDeletion.delete(halfReceived);
+    folder = raft.getStorageDir().getStateMachineDir().toPath();
+    received = raft.getStorageDir().getTmpDir().toPath();
+    FileTrees.delete(received);
+  }
+
+  /**
+   * Forces a snapshot that has arrived to the disk. Ratis does not, and deletes the former snapshot
+   * and the log right after it has paused the state machine and renamed the new one's folder.
+   */
+  void syncReceived() {
+    try {
+      FileTrees.sync(Objects.requireNonNull(received));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed); // it is not installed, and the leader sends it again
     }
   }
 
   /** Looks again for the newest snapshot: the leader has sent one. */
   void reopen() {
+    SafeFile.syncDirectory(folder().resolveSibling("."));
     storage.loadLatestSnapshot();
   }
 
@@ -261,8 +277,8 @@ final class RaftSnapshots implements AutoCloseable {
     }
   }
 
-  private Path folder() {
-    return Objects.requireNonNull(storage.getSnapshotFile(0, 0).toPath().getParent());
+  Path folder() {
+    return Objects.requireNonNull(folder);
   }
 
   /** The last entry that is part of a state of that revision. */
@@ -283,6 +299,7 @@ final class RaftSnapshots implements AutoCloseable {
     MD5Hash digest = format.write(temporary, state);
     Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     MD5FileUtil.saveMD5File(target.toFile(), digest);
+    SafeFile.syncDirectory(folder()); // from the next line on, what it replaces may be deleted
     storage.updateLatestSnapshot(
         new SingleFileSnapshotInfo(new FileInfo(target, digest), at.getTerm(), at.getIndex()));
     return Files.size(target);

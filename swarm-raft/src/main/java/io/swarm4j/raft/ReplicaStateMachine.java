@@ -8,6 +8,7 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.seal.Seal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -111,6 +112,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   @Override
   public void pause() {
+    snapshots.syncReceived();
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
   }
@@ -273,8 +275,23 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
   }
 
+  /**
+   * Whether every replica accepts an entry on top of a revision.
+   *
+   * @param at where it stands in the log
+   * @throws io.swarm4j.store.CorruptDataException if it builds on a state where there is none: a
+   *     group that began with a state has that in its first snapshot alone
+   */
+  static boolean follows(LogEntry entry, TermIndex at, long revision, Path folder) {
+    boolean ofItsTerm = entry.term() == at.getTerm();
+    if (ofItsTerm && revision == 0 && entry.revision() > 1) {
+      throw Damage.missing("the snapshot of revision " + (entry.revision() - 1) + " in " + folder);
+    }
+    return ofItsTerm && entry.revision() == revision + 1;
+  }
+
   private boolean accept(LogEntry entry, TermIndex at) {
-    if (entry.term() != at.getTerm() || entry.revision() != revision + 1) {
+    if (!follows(entry, at, revision, snapshots.folder())) {
       LOG.info(
           "entry refused: index={} revision={} term={}, expected revision={} term={}",
           at.getIndex(),

@@ -6,7 +6,6 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
-import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
@@ -49,12 +48,12 @@ final class Seeding {
     SnapshotFile format = new SnapshotFile(new Seal(keys, Chance.secure()));
     for (Path directory : directories.values()) {
       long term = DiskState.read(directory, keys).firstTerm();
-      Path folder = directory.resolve(group.toString()).resolve("sm");
+      Path folder = directory.resolve(group.toString()).resolve(LogFiles.SNAPSHOTS);
       Files.createDirectories(folder);
       Path snapshot = folder.resolve(SimpleStateMachineStorage.getSnapshotFileName(term, 0));
       MD5Hash digest = format.write(snapshot, state);
       MD5FileUtil.saveMD5File(snapshot.toFile(), digest);
-      SafeFile.syncDirectory(folder);
+      FileTrees.sync(directory);
     }
   }
 

@@ -241,7 +241,7 @@ class RaftLogTest {
     TestManager manager = group.awaitLeader();
     manager.writeAndAwait("before");
 
-    TreeDeletion.delete(directory.resolve("a"));
+    FileTrees.delete(directory.resolve("a"));
 
     manager.await("the loss of leadership", copy -> !copy.leads());
     assertThatThrownBy(() -> manager.log.barrier().toCompletableFuture().get())

@@ -25,6 +25,22 @@ public final class GroupFolders {
     return directory.resolve(group + READY);
   }
 
+  /** The folder of the manager's group, whether or not it has been put in its place. */
+  public static Path of(Path directory, UUID group) {
+    Path ready = ready(directory, group);
+    return Files.exists(ready) ? ready : directory.resolve(group.toString());
+  }
+
+  /** Whether the manager has left a group for a new one. */
+  public static boolean hasLeft(Path directory, UUID group) {
+    return Files.exists(directory.resolve(group + SUPERSEDED));
+  }
+
+  /** Whether Ratis takes a folder for that of a group. */
+  public static boolean isOne(Path folder) {
+    return isGroup(String.valueOf(folder.getFileName())) && Files.isDirectory(folder);
+  }
+
   /** Puts the manager's group in its place, and all others aside. */
   public static void tidy(Path directory, UUID own) throws IOException {
     List<Path> folders;

@@ -1,0 +1,61 @@
+package io.swarm4j.raft;
+
+import io.swarm4j.store.seal.SafeFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Lists, syncs and deletes folders. */
+final class FileTrees {
+
+  private FileTrees() {}
+
+  /** What is in a folder, in order, without hidden files; nothing if there is no such folder. */
+  static List<Path> list(Path folder) throws IOException {
+    if (Files.notExists(folder) || Files.isRegularFile(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> !name(file).startsWith(".") && !name(file).equals("lost+found"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  static String name(Path file) {
+    return String.valueOf(file.getFileName());
+  }
+
+  /** Forces a folder with all that is in it to the disk. */
+  static void sync(Path folder) throws IOException {
+    for (Path file : list(folder)) {
+      if (Files.isDirectory(file)) {
+        sync(file);
+      } else {
+        try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE)) {
+          open.force(true);
+        }
+      }
+    }
+    SafeFile.syncDirectory(folder);
+  }
+
+  static void delete(Path folder) throws IOException {
+    if (!Files.exists(folder)) {
+      return;
+    }
+    List<Path> all;
+    try (Stream<Path> files = Files.walk(folder)) {
+      all = files.sorted(Comparator.reverseOrder()).toList();
+    }
+    for (Path file : all) {
+      Files.deleteIfExists(file);
+    }
+  }
+}

@@ -1,0 +1,214 @@
+package io.swarm4j.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.View;
+import io.swarm4j.store.seal.KeyVault;
+import io.swarm4j.store.seal.Seal;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.RealTime;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The directory of a stopped manager is read whole, or refused. */
+@Timeout(90)
+class LogFilesTest {
+  /** Three managers: c has missed the second term, and its write. */
+  @TempDir private static Path original;
+
+  private static RaftOptions options;
+  @TempDir private Path directory;
+  private Path own;
+  private Path folder;
+
+  @BeforeAll
+  static void live() throws Exception {
+    try (TestGroup group = new TestGroup(original)) {
+      group.found("a", "b", "c").awaitLeader().writeAndAwait("before");
+      group.awaitOnAll("before");
+      group.stopAll();
+      List.of("a", "b").forEach(group::restart);
+      group.awaitLeader().writeAndAwait("confirmed");
+      group.awaitOnAll("confirmed");
+      options = group.options("a");
+    }
+  }
+
+  @BeforeEach
+  void copy() throws IOException {
+    try (Stream<Path> files = Files.walk(original)) {
+      for (Path file : files.skip(1).toList()) {
+        Files.copy(file, directory.resolve(original.relativize(file)));
+      }
+    }
+    own = directory.resolve("a");
+    folder = own.resolve(options.group().toString());
+  }
+
+  private RecoveryPlan plan(String id) {
+    return RaftRecovery.plan(directory.resolve(id), KeyVault.open(directory.resolve(id), null));
+  }
+
+  /** Leaves a snapshot that ends with the last entry, and no entry; returns its file. */
+  private Path compact(String id) throws IOException {
+    RecoveryPlan plan = plan(id);
+    Path group = directory.resolve(id).resolve(options.group().toString());
+    Path snapshot = group.resolve("sm/snapshot." + plan.lastTerm() + "_" + plan.lastIndex());
+    Files.createDirectories(snapshot.getParent());
+    var unused =
+        new SnapshotFile(new Seal(options.keys().ring(), Chance.secure()))
+            .write(snapshot, plan.state());
+    delete(group, "current/log_*");
+    return snapshot;
+  }
+
+  private static void delete(Path root, String glob) throws IOException {
+    var matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
+    List<Path> matches;
+    try (Stream<Path> files = Files.walk(root)) {
+      matches = files.filter(file -> matcher.matches(root.relativize(file))).toList();
+    }
+    assertThat(matches).isNotEmpty();
+    for (Path file : matches) {
+      FileTrees.delete(file);
+    }
+  }
+
+  private TestManager open() {
+    return new TestManager(options.withDirectory(own).withKeys(KeyVault.open(own, null))).open();
+  }
+
+  private View migrated() {
+    GroupMigration migration = new GroupMigration(directory);
+    return migration.newestState(migration.members());
+  }
+
+  private void assertRefused(String... words) throws IOException {
+    List<Path> before = files();
+    for (Runnable entrance : List.<Runnable>of(this::open, () -> plan("a"), this::migrated)) {
+      assertThatThrownBy(entrance::run)
+          .isInstanceOf(CorruptDataException.class)
+          .hasMessageContaining(own.toString())
+          .hasMessageContainingAll(words);
+    }
+    assertThat(files()).isEqualTo(before);
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(file -> !file.endsWith("in_use.lock")).sorted().toList();
+    }
+  }
+
+  @Test
+  void aLogThatIsAllInItsSnapshotWinsOverOneThatIsBehind() throws IOException {
+    RecoveryPlan before = plan("a");
+    compact("a");
+    compact("b");
+
+    assertThat(plan("a").lastTerm()).isEqualTo(before.lastTerm()).isPositive();
+    assertThat(plan("a").lastIndex()).isEqualTo(before.lastIndex());
+    assertThat(migrated().serviceNamed("confirmed")).isNotNull();
+  }
+
+  @Test
+  void logsOfDifferentGroupsAreNotCompared() throws IOException {
+    RaftRecovery.forceNewGroup(plan("c"), options.keys(), new RealTime());
+    assertThat(migrated().services()).as("of the survivor").hasSize(1);
+
+    delete(directory, "c/*.superseded");
+    assertThatThrownBy(this::migrated)
+        .isInstanceOf(ConflictException.class)
+        .hasMessageContaining("managers of different groups");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "member, member",
+    "*-*-*-*-*, is missing",
+    "*/current, current",
+    "*/current/raft-meta, raft-meta",
+    "*/current/log_*, entries 0 to",
+    "*/current/log_0-*, entries 0 to"
+  })
+  void aMissingPartIsRefused(String part, String words) throws IOException {
+    delete(own, part);
+
+    assertRefused("is missing", words);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"notes", "current/log_inprogress_7.bak", "sm/snapshot-v2.3_9"})
+  void anUnknownFileIsRefused(String name) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    Files.writeString(folder.resolve(name), "x");
+
+    assertRefused(name, "that this version knows");
+  }
+
+  @Test
+  void aMissingSnapshotIsRefused() throws IOException {
+    Path snapshot = compact("a");
+    Files.delete(snapshot);
+    assertRefused("the snapshot or the log file");
+
+    Files.writeString(Path.of(snapshot + ".md5"), "");
+    assertRefused(snapshot + " is missing");
+  }
+
+  @Test
+  void aDirectoryWithOtherFilesIsNotTakenForNew() throws IOException {
+    delete(own, "member");
+    Files.move(folder, own.resolve("log"));
+
+    assertThatThrownBy(this::open)
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContaining(own.resolve("log").toString());
+  }
+
+  @Test
+  void anInstallationThatEndedBetweenItsRenamesLeavesTheFormerSnapshot() throws IOException {
+    compact("a");
+    Files.move(folder.resolve("sm"), folder.resolve("sm.tmp20260101-000000_000"));
+
+    assertThat(plan("a").state().services()).hasSize(2);
+    try (TestManager manager = open()) {
+      assertThat(manager.has("confirmed")).isTrue();
+    }
+  }
+
+  @Test
+  void aRestoredGroupDoesNotContinueWithoutItsFirstSnapshot() throws Exception {
+    View state = plan("a").state();
+    FileTrees.delete(own);
+    UUID group = RaftRecovery.restore(state, own, "a", new RealTime());
+    RaftOptions restored =
+        options.withGroup(group).withDirectory(own).withKeys(KeyVault.open(own, null));
+    try (TestManager manager = new TestManager(restored).open()) {
+      manager.await("leadership", TestManager::leads);
+      manager.writeAndAwait("after");
+    }
+    delete(own, "*/sm");
+
+    assertThatThrownBy(() -> plan("a")).hasMessageContaining("the snapshot of revision 2");
+    try (TestManager manager = new TestManager(restored).open()) {
+      manager.await("the failure", copy -> copy.failure() != null);
+      assertThat(manager.failure()).hasMessageContaining("the snapshot of revision 2");
+      assertThat(manager.leads()).isFalse();
+    }
+  }
+}
