@@ -20,7 +20,7 @@ public class Hello {
 
     try (Swarm swarm = Swarm.builder().managers(1).workers(2).image("hello", hello).start()) {
       swarm.services().create(web);
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       for (String node : swarm.nodeAddresses().values()) {
         try (Socket client = new Socket(node, 7000)) {
           System.out.println(new String(client.getInputStream().readAllBytes(), UTF_8));

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The same commands of the docker command line on Docker's own swarm mode and on this engine, each
  * with containers of a real engine: a user sees the same. What differs on purpose is listed in
- * docs/docker.md.
+ * docs/differences.md.
  */
 @Tag("integration")
 @Timeout(400)
@@ -137,7 +137,7 @@ class SwarmModeDifferenceTest {
         expected.remove(NETWORK_MODE); // newer engines use that name, too
       }
       assertThat(differing(swarmMode.details().join(), swarm4j.details().join()))
-          .as("fields that differ, and those that docs/docker.md tells of")
+          .as("fields that differ, and those that docs/differences.md tells of")
           .isEqualTo(expected);
     }
   }
@@ -152,9 +152,9 @@ class SwarmModeDifferenceTest {
 
   /** Fields of inspections that the documentation names in its list of differences. */
   private static Set<String> documented() throws IOException {
-    Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("docker.md");
+    Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("differences.md");
     String all = Files.readString(docs);
-    String list = all.substring(all.indexOf("## Differences from Docker's swarm mode"));
+    String list = all.substring(all.indexOf("## Containers"), all.indexOf("## Compose files"));
     return Pattern.compile("`((?:container|service|task) [^`]+)`")
         .matcher(list)
         .results()
