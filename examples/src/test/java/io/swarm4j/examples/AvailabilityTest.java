@@ -35,8 +35,8 @@ class AvailabilityTest {
       swarm.nodes().update("w1", spec -> spec.withLabels(Map.of("disk", "ssd")));
       swarm.services().create(ServiceSpec.of("db", "db").withConstraint("node.labels.disk==ssd"));
       swarm.services().create(ServiceSpec.of("web", "web").withReplicas(6));
-      swarm.services().await("db", Duration.ofMinutes(1));
-      swarm.services().await("web", Duration.ofMinutes(1));
+      swarm.services().awaitConverged("db", Duration.ofMinutes(1));
+      swarm.services().awaitConverged("web", Duration.ofMinutes(1));
 
       MovePlan plan = swarm.nodes().planDrain("w1", Duration.ofMinutes(5)); // changes nothing
       plan.services().forEach(this::print);

@@ -105,7 +105,7 @@ class EmbeddingTest {
       swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       swarm.services().rollback("web");
 
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       assertThat(swarm.services().get("web").spec().task().container().image()).isEqualTo("web");
       assertThat(swarm.services().tasks("web").stream().filter(Task::isDesiredAlive)).hasSize(5);
     }
@@ -115,7 +115,7 @@ class EmbeddingTest {
   void plan() {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "web").withReplicas(3));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
 
       ServiceSpec wanted = swarm.services().get("web").spec().withReplicas(5);
       ServicePlan plan = swarm.services().plan(wanted); // nothing is stored
@@ -186,7 +186,7 @@ class EmbeddingTest {
           .create(
               web.withTask(
                   web.task().withPlacement(Placement.constrained("node.labels.disk==ssd"))));
-      swarm.services().await("web", Duration.ofMillis(500));
+      assertThat(swarm.services().await("web", Duration.ofMillis(500)).isConverged()).isFalse();
 
       Explanation why = swarm.tasks().explain("web.1");
       print(why);
@@ -225,14 +225,14 @@ class EmbeddingTest {
   void history() {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "web").withConstraint("node.role==worker"));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       Task task = swarm.services().tasks("web").get(0);
       String node = swarm.nodes().get(String.valueOf(task.nodeId())).hostname();
       long before = swarm.view().revision();
 
       swarm.as("ann", () -> swarm.nodes().drain(node, Duration.ofMinutes(5)));
       swarm.nodes().awaitDrained(node, Duration.ofSeconds(30));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       swarm.history().ofTask("web.1").forEach(this::print);
       swarm.history().between(before, swarm.view().revision()).forEach(this::print);
       print(swarm.nodes().explain(node));
@@ -289,7 +289,7 @@ class EmbeddingTest {
                         }))
             .start()) {
       swarm.services().create(ServiceSpec.of("web", "web"));
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       Task task = swarm.services().tasks("web").get(0);
       swarm.tasks().exec(task.id().toString(), List.of("true"), Duration.ofSeconds(10));
 
@@ -396,7 +396,7 @@ class EmbeddingTest {
                         Map.of("web", SimulatedImage.exits(Duration.ofHours(1), 1))))
             .start()) {
       swarm.services().create(ServiceSpec.of("web", "web").withReplicas(200));
-      swarm.services().await("web", Duration.ofMinutes(1));
+      swarm.services().awaitConverged("web", Duration.ofMinutes(1));
       time.advance(Duration.ofHours(12)); // crashes and restarts, in a moment
 
       assertThat(swarm.services().await("web", Duration.ofMinutes(1)).isConverged()).isTrue();

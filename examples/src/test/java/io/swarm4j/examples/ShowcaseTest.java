@@ -69,7 +69,7 @@ class ShowcaseTest {
 
     try (AutoCloseable progress = PlainProgress.of(swarm, out)) {
       swarm.services().create(bell.withTask(bell.task().withRestart(often)));
-      swarm.services().await("bell", Duration.ofSeconds(40));
+      assertThat(swarm.services().await("bell", Duration.ofSeconds(40)).isConverged()).isFalse();
     }
 
     assertThat(lines())

@@ -86,7 +86,8 @@ class ClosingTest {
                 })
             .start();
     swarm.services().create(ServiceSpec.of("stubborn", "stubborn"));
-    swarm.services().await("stubborn", ofSeconds(30), ofMillis(0));
+    assertThat(swarm.services().await("stubborn", ofSeconds(30), ofMillis(0)).isConverged())
+        .isTrue();
     CompletableFuture<Void> closed = CompletableFuture.runAsync(() -> swarm.close(ofMillis(100)));
 
     closed.get(8, TimeUnit.SECONDS);

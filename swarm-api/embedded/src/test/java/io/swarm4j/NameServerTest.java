@@ -46,7 +46,7 @@ class NameServerTest {
       assertThat(dig(backend, stranger, "tasks.stranger")).isEqualTo(new Reply(0, 1));
 
       swarm.services().scale("customer", 1);
-      swarm.services().await("customer", LONG);
+      swarm.services().awaitConverged("customer", LONG);
       assertThat(dig(backend, task, "tasks.customer")).isEqualTo(new Reply(0, 1));
     }
   }

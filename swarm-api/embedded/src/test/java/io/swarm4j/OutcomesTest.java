@@ -223,7 +223,7 @@ class OutcomesTest {
   @Test
   void whoWaitsWhileANodeIsDrainedIsToldWhenAllRunElsewhere() {
     services.create(ServiceSpec.of("web", "web").withReplicas(6));
-    services.await("web", ofSeconds(10));
+    services.awaitConverged("web", ofSeconds(10));
 
     sim.swarm().nodes().availability("w1", Availability.DRAIN);
     assertThat(services.await("web", ofMinutes(1))).hasToString("web: 6 of 6 running");
@@ -293,7 +293,7 @@ class OutcomesTest {
   @Test
   void anAccountTellsWhatIsWantedWhatIsAndWhy() {
     services.create(ServiceSpec.of("web", "web").withReplicas(2));
-    services.await("web", ofSeconds(10));
+    services.awaitConverged("web", ofSeconds(10));
 
     assertThat(services.explain("web"))
         .asString()

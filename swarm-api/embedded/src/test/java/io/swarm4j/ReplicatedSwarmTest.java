@@ -36,7 +36,7 @@ class ReplicatedSwarmTest {
     List<HistoryEntry> created;
     try (Swarm swarm = builder(3).start()) {
       swarm.as("ann", () -> swarm.services().create(ServiceSpec.of("web", "app").withReplicas(4)));
-      swarm.services().await("web", PATIENCE);
+      swarm.services().awaitConverged("web", PATIENCE);
       created = swarm.history().ofService("web");
       assertThat(created).extracting(HistoryEntry::actor).containsExactly("ann");
     }
@@ -44,7 +44,7 @@ class ReplicatedSwarmTest {
     try (Swarm swarm = builder(3).start()) {
       assertThat(swarm.view().serviceNamed("web")).isNotNull();
       assertThat(swarm.history().ofService("web")).isEqualTo(created);
-      swarm.services().await("web", PATIENCE);
+      swarm.services().awaitConverged("web", PATIENCE);
       assertThat(swarm.view().nodes()).hasSize(4);
     }
   }

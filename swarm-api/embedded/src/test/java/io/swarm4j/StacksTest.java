@@ -77,7 +77,7 @@ class StacksTest {
   @Feature({"M02", "M22", "M23"})
   void theSameCommandUpdatesAndTouchesOnlyWhatChanged() {
     stacks.deploy(read("apis", TWO_TIERS));
-    stacks.await("apis", LONG);
+    stacks.awaitConverged("apis", LONG);
     List<TaskId> balance = ids("apis_balance");
     List<TaskId> customer = ids("apis_customer");
 
@@ -111,7 +111,7 @@ class StacksTest {
   @Feature("M08")
   void removalTakesServicesTasksAndNetworkAndDeploymentBringsThemBack() {
     stacks.deploy(read("apis", TWO_TIERS));
-    stacks.await("apis", LONG);
+    stacks.awaitConverged("apis", LONG);
 
     stacks.remove("apis");
 
@@ -134,7 +134,7 @@ class StacksTest {
         configs: {page: {content: hello}}
         """;
     stacks.deploy(read("shop", text));
-    stacks.await("shop", LONG);
+    stacks.awaitConverged("shop", LONG);
 
     var removal = stacks.removeAsync("shop").toCompletableFuture();
     stacks.deploy(read("shop", text));
@@ -223,7 +223,7 @@ class StacksTest {
           c: {image: nginx, ports: ["%d:80"]}
         """;
     stacks.deploy(read("shop", text.formatted(8001, 8002, 8003)));
-    stacks.await("shop", LONG);
+    stacks.awaitConverged("shop", LONG);
 
     stacks.deploy(read("shop", text.formatted(8002, 8003, 8001)));
 

@@ -67,7 +67,7 @@ final class OneAddressMachine {
                   .withEndpoint(EndpointSpec.publish(PortSpec.ingress(8080, 3000))));
       swarm.services().create(program());
       for (String name : List.of("stock", "shop", "program")) {
-        swarm.services().await(name, SOON);
+        swarm.services().awaitConverged(name, SOON);
       }
       expectAnswers(8080, Set.of("shop.1", "shop.2"), Set.of("stock.1", "stock.2", "stock.3"));
       expectAnswers(8081, Set.of("program"), Set.of("stock.1", "stock.2", "stock.3"));
@@ -81,7 +81,8 @@ final class OneAddressMachine {
                   .withReplicas(2)
                   .withEndpoint(EndpointSpec.publish(PortSpec.host(9000, 3000))));
       for (int second = 0; second < 60 && swarm.portProblems().isEmpty(); second++) {
-        swarm.services().await("agent", Duration.ofSeconds(1)); // it never converges
+        assertThat(swarm.services().await("agent", Duration.ofSeconds(1)).isConverged())
+            .isFalse(); // it never converges
       }
       assertThat(swarm.portProblems())
           .singleElement()

@@ -97,7 +97,7 @@ class SwarmOnDockerTest {
   void tasksOfAnEngineThatHangsAreReplacedAndTheirContainersGoWhenItIsBack() throws Exception {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer").withReplicas(4));
-      swarm.services().await("web", PATIENCE);
+      swarm.services().awaitConverged("web", PATIENCE);
       assertThat(running(swarm.view(), "w1")).isEqualTo(2);
       HOSTS.engine(host("w1"), EngineAction.FREEZE);
 
@@ -240,7 +240,7 @@ class SwarmOnDockerTest {
   void removedContainerIsReplacedAndUnknownImageIsTold() throws Exception {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer"));
-      swarm.services().await("web", PATIENCE);
+      swarm.services().awaitConverged("web", PATIENCE);
       String name =
           swarm.view().nodes().stream()
               .filter(node -> running(swarm.view(), node.hostname()) == 1)

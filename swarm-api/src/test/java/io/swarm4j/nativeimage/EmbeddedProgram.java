@@ -48,7 +48,7 @@ final class EmbeddedProgram {
       } else {
         swarm.services().update("web", spec -> spec.withEnv("MODE", "new"));
       }
-      swarm.services().await("web", SOON);
+      swarm.services().awaitConverged("web", SOON);
       int port = swarm.services().get("web").endpoint().ports().get(0).published();
       try (Socket client = new Socket(swarm.nodeAddresses().get("m1"), port)) {
         client.getInputStream().readAllBytes();
@@ -56,7 +56,7 @@ final class EmbeddedProgram {
       Path stack = folder.resolve("stack.yml");
       Files.writeString(stack, "services: {api: {image: web}}");
       swarm.stacks().deploy("shop", stack);
-      swarm.stacks().await("shop", SOON);
+      swarm.stacks().awaitConverged("shop", SOON);
       swarm.history().ofTask("web.1");
     }
   }

@@ -77,7 +77,7 @@ class LeaderChangesTest {
         .create(
             ServiceSpec.of("echo", "echo")
                 .withEndpoint(EndpointSpec.publish(PortSpec.ingress(port, 7000))));
-    first.swarm().services().await("echo", TestNodes.LIMIT);
+    first.swarm().services().awaitConverged("echo", TestNodes.LIMIT);
     try (Socket kept = new Socket("127.0.0.1", port)) {
       assertThat(echoes(kept)).isTrue();
 

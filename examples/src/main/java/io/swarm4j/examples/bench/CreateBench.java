@@ -45,10 +45,10 @@ final class CreateBench {
     for (int i = 0; i < count; i++) {
       long begin = System.nanoTime();
       swarm.services().create(ServiceSpec.of("web", "idle"));
-      swarm.services().await("web", Duration.ofSeconds(10), Duration.ZERO);
+      Waits.converged(swarm.services().await("web", Duration.ofSeconds(10), Duration.ZERO));
       each[i] = (System.nanoTime() - begin) / 1e6;
       swarm.services().remove("web");
-      swarm.await(view -> view.taskCount() == 0, Duration.ofSeconds(10));
+      Waits.until(swarm, view -> view.taskCount() == 0, Duration.ofSeconds(10));
     }
     Arrays.sort(each);
     return each;

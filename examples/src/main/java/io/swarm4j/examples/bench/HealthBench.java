@@ -81,7 +81,7 @@ final class HealthBench implements AutoCloseable {
                         .withContainer(
                             spec.task().container().withProbes(new Probes(null, ready, null))))
                 .withEndpoint(EndpointSpec.publish(PortSpec.ingress(PORT, PORT))));
-    swarm.services().await("web", LONG);
+    swarm.services().awaitConverged("web", LONG);
     for (String node : swarm.nodeAddresses().values()) {
       Thread client = new Thread(() -> ask(node), "bench-client");
       client.setDaemon(true);

@@ -136,7 +136,7 @@ final class MetricsBench {
     for (int i = 0; i < services; i++) {
       swarm.services().create(ServiceSpec.of("service-" + i, "sim").withReplicas(TASKS / SERVICES));
     }
-    swarm.services().await("service-" + (services - 1), Duration.ofMinutes(1));
+    swarm.services().awaitConverged("service-" + (services - 1), Duration.ofMinutes(1));
     PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     try (SwarmMetrics metrics = new SwarmMetrics(swarm);

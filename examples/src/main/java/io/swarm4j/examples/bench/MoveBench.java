@@ -145,7 +145,7 @@ final class MoveBench {
         swarm.services().create(spec.withLabels(all.addedTo(Map.of())));
       }
       for (int s = 0; s < SERVICES; s++) {
-        swarm.services().await("service" + s, LONG, Duration.ZERO);
+        Waits.converged(swarm.services().await("service" + s, LONG, Duration.ZERO));
       }
       setHalf(swarm, nodes, Availability.ACTIVE);
       long begin = System.nanoTime();

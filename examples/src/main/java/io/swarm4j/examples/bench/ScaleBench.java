@@ -71,7 +71,7 @@ final class ScaleBench {
           waiting.getCount() + " of " + tasks + " tasks are not running");
     }
     swarm.services().remove(service);
-    swarm.await(view -> view.taskCount() == 0, Duration.ofMinutes(1));
+    Waits.until(swarm, view -> view.taskCount() == 0, Duration.ofMinutes(1));
     return seconds;
   }
 

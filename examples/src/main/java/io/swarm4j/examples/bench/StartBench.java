@@ -31,7 +31,7 @@ final class StartBench {
       long running;
       try {
         swarm.services().create(ServiceSpec.of("web", "idle"));
-        swarm.services().await("web", Duration.ofSeconds(10), Duration.ZERO);
+        Waits.converged(swarm.services().await("web", Duration.ofSeconds(10), Duration.ZERO));
         running = System.nanoTime();
       } finally {
         swarm.close();

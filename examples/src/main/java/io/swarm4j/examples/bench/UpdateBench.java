@@ -41,7 +41,7 @@ final class UpdateBench {
       UpdatePolicy policy =
           UpdatePolicy.builder().parallelism(PARALLELISM).monitor(Duration.ofMillis(1)).build();
       swarm.services().create(ServiceSpec.of("web", "sim").withReplicas(tasks).withUpdate(policy));
-      swarm.services().await("web", LONG, Duration.ZERO);
+      Waits.converged(swarm.services().await("web", LONG, Duration.ZERO));
       for (int i = -extent.of(WARM_UP, 1); i < samples; i++) {
         long cpuBefore = cpu();
         double seconds = measure(swarm, tasks);
@@ -49,7 +49,7 @@ final class UpdateBench {
           wall[i] = seconds * 1e3;
           cpu[i] = (cpu() - cpuBefore) / 1e6;
         }
-        swarm.services().await("web", LONG, Duration.ZERO);
+        Waits.converged(swarm.services().await("web", LONG, Duration.ZERO));
       }
     }
     String what = "update: 1k replicas, 50 at a time, ";

@@ -46,7 +46,7 @@ class TerminalTest {
     try (Swarm swarm =
         Swarm.builder().name("tables").image("idle", task -> task.awaitStop()).start()) {
       swarm.services().create(ServiceSpec.of("web", "idle").withReplicas(2));
-      swarm.services().await("web", Duration.ofSeconds(10));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(10));
 
       List<String> lines = StateTable.lines(swarm.view(), Instant.now(), false);
 
@@ -65,12 +65,12 @@ class TerminalTest {
     try (Swarm swarm =
         Swarm.builder().name("moves").workers(1).image("idle", task -> task.awaitStop()).start()) {
       swarm.services().create(ServiceSpec.of("web", "idle").withReplicas(2));
-      swarm.services().await("web", Duration.ofSeconds(10));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(10));
       try (AutoCloseable progress =
           PlainProgress.of(swarm, new PrintStream(output, true, StandardCharsets.UTF_8))) {
         swarm.nodes().drain("w1", Duration.ofSeconds(10));
         assertThat(swarm.nodes().awaitDrained("w1", Duration.ofSeconds(10))).isTrue();
-        swarm.services().await("web", Duration.ofSeconds(10));
+        swarm.services().awaitConverged("web", Duration.ofSeconds(10));
       }
 
       assertThat(StateTable.lines(swarm.view(), Instant.now(), false))

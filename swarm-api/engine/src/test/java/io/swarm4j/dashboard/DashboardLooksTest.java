@@ -130,7 +130,9 @@ class DashboardLooksTest {
   @Test
   void theKeyboardLeadsFromTaskToTask() {
     create("web", "app", 62); // two on each node
-    swarm.services().await("web", Duration.ofSeconds(60)); // no tile comes or goes from now on
+    swarm
+        .services()
+        .awaitConverged("web", Duration.ofSeconds(60)); // no tile comes or goes from now on
     open();
     browser.run("document.querySelector('#nodes h3 a').focus()");
 

@@ -88,7 +88,7 @@ class DashboardTest {
 
   private void run(String name, int replicas) {
     swarm.services().create(ServiceSpec.of(name, "app").withReplicas(replicas));
-    swarm.services().await(name, Duration.ofSeconds(60));
+    swarm.services().awaitConverged(name, Duration.ofSeconds(60));
   }
 
   @Test

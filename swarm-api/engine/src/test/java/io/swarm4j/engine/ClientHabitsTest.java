@@ -252,13 +252,11 @@ class ClientHabitsTest {
   @Feature("E01")
   void aListOfTasksTellsWhatEachIsByNow() {
     fixture.swarm.services().create(ServiceSpec.of("web", "app").withReplicas(2));
-    fixture.swarm.services().await("web", Duration.ofSeconds(60));
+    fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
     assertThat(listedTasks()).isEqualTo(2);
-    fixture.swarm.services().scale("web", 1);
-    fixture.swarm.await(
-        view -> view.tasks().stream().anyMatch(task -> task.state().isTerminal()),
-        Duration.ofSeconds(60));
-    assertThat(listedTasks()).isPositive();
+    fixture.swarm.services().update("web", spec -> spec.withEnv("RELEASE", "2"));
+    fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
+    assertThat(listedTasks()).isEqualTo(4);
   }
 
   /** How many tasks are listed, each as it is shown alone. */

@@ -201,7 +201,7 @@ class DockerCliTest {
   void aMoveShowsFromWhereToWhereAndWhy(Path program) {
     DockerCli docker = docker(program);
     docker.run("service", "create", "--detach", "--replicas=2", "--name=web", "app").ok();
-    fixture.swarm.services().await("web", Duration.ofSeconds(60));
+    fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
     String task = fixture.swarm.view().nameOf(fixture.swarm.nodes().tasks("w1").get(0));
     assertThat(docker.run("node", "update", "--label-add=swarm4j.drain.timeout=1", "w1").err())
         .contains("swarm4j.drain.timeout")
@@ -210,7 +210,7 @@ class DockerCliTest {
         .run("node", "update", "--label-add=swarm4j.drain.timeout=1m", "--availability=drain", "w1")
         .ok();
     assertThat(fixture.swarm.nodes().awaitDrained("w1", Duration.ofSeconds(60))).isTrue();
-    fixture.swarm.services().await("web", Duration.ofSeconds(60));
+    fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
 
     String moved = task + " w1 \"moved to m1: node w1 is drained\"";
     String format = "--format={{.Name}} {{.Node}} {{.Error}}";

@@ -41,7 +41,7 @@ class LeaderlessManagerTest {
     first = node("m1");
     first.init();
     first.swarm().services().create(ServiceSpec.of("web", "greeter"));
-    first.swarm().services().await("web", Duration.ofSeconds(60));
+    first.swarm().services().awaitConverged("web", Duration.ofSeconds(60));
     second = node("m2");
     second.join(first.joinToken(NodeRole.MANAGER), first.address());
   }

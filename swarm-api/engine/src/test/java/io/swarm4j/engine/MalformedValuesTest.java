@@ -73,7 +73,7 @@ class MalformedValuesTest {
     fixture = new ApiFixture();
     assertThat(fixture.post("/services/create", ApiFixture.service("taken", 1, "", "")).status())
         .isEqualTo(201);
-    fixture.swarm.services().await("taken", Duration.ofSeconds(60));
+    fixture.swarm.services().awaitConverged("taken", Duration.ofSeconds(60));
     for (String payload : List.of("secrets", "configs")) {
       fixture.post("/" + payload + "/create", "{\"Name\":\"taken\",\"Data\":\"YQ==\"}");
     }

@@ -197,14 +197,16 @@ class SwarmCliTest {
     assertThat(second.joinBy(first, "manager").ok())
         .contains("This node joined a swarm as a manager.");
     first.awaitNode("m2", "READY");
-    second
-        .node
-        .swarm()
-        .await(
-            view ->
-                view.nodes().stream()
-                    .allMatch(each -> each.manager() != null && each.manager().reachable()),
-            Duration.ofSeconds(60));
+    assertThat(
+            second
+                .node
+                .swarm()
+                .await(
+                    view ->
+                        view.nodes().stream()
+                            .allMatch(each -> each.manager() != null && each.manager().reachable()),
+                    Duration.ofSeconds(60)))
+        .isTrue();
 
     assertThat(second.docker("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}").lines())
         .containsExactlyInAnyOrder("m1 Leader", "m2 Reachable");

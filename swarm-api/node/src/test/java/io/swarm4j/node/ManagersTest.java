@@ -374,7 +374,7 @@ class ManagersTest {
     assertThat(becomes(first, worker.id(), NodeRole.MANAGER)).isTrue();
     assertThat(worker.identity().orElseThrow().role()).isEqualTo(NodeRole.MANAGER);
     worker.swarm().services().create(TestNodes.idle("web", 2));
-    worker.swarm().services().await("web", TestNodes.LIMIT);
+    worker.swarm().services().awaitConverged("web", TestNodes.LIMIT);
 
     first.swarm().nodes().update("w1", spec -> spec.withRole(NodeRole.WORKER));
     assertThat(becomes(first, worker.id(), NodeRole.WORKER)).isTrue();

@@ -72,7 +72,7 @@ class NodeRecoveryTest {
     SwarmNode second = nodes.manager(first, "x2");
     SwarmNode third = nodes.manager(first, "x3");
     first.swarm().services().create(TestNodes.idle("web", 3));
-    first.swarm().services().await("web", TestNodes.LIMIT);
+    first.swarm().services().awaitConverged("web", TestNodes.LIMIT);
     NodeId lost = second.id();
     String id = third.id().toString();
     second.close();

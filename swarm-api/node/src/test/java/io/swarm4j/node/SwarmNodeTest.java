@@ -88,7 +88,7 @@ class SwarmNodeTest {
     SwarmNode worker = nodes.worker(manager, "w1");
 
     manager.swarm().services().create(TestNodes.idle("web", 4));
-    manager.swarm().services().await("web", TestNodes.LIMIT);
+    manager.swarm().services().awaitConverged("web", TestNodes.LIMIT);
 
     assertThat(manager.joinToken(NodeRole.WORKER)).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
     Map<NodeId, Long> perNode =
@@ -183,7 +183,7 @@ class SwarmNodeTest {
     NodeId workerId = worker.id();
     String address = manager.address();
     manager.swarm().services().create(TestNodes.idle("web", 4));
-    manager.swarm().services().await("web", TestNodes.LIMIT);
+    manager.swarm().services().awaitConverged("web", TestNodes.LIMIT);
 
     worker.close();
     manager.close();

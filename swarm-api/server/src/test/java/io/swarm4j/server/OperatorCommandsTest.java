@@ -64,7 +64,7 @@ class OperatorCommandsTest {
 
       node.init();
       node.swarm().services().create(ServiceSpec.of("web", "app"));
-      node.swarm().services().await("web", Duration.ofSeconds(60));
+      node.swarm().services().awaitConverged("web", Duration.ofSeconds(60));
 
       assertThat(run("doctor", "--engine", socket)).isEqualTo("0 ok");
       assertThat(run("explain", "--engine", socket).lines())
@@ -96,11 +96,13 @@ class OperatorCommandsTest {
       swarm.networks().create(NetworkSpecBuilder.builder().name("front").build());
       ServiceSpec web = ServiceSpec.of("web", "app").withNetwork("front").withReplicas(300);
       swarm.services().create(web.withConstraint("node.hostname==none"));
-      swarm.await(
-          view ->
-              view.tasks().stream()
-                  .anyMatch(task -> task.status().reason() instanceof Reason.Allocation),
-          Duration.ofSeconds(60));
+      assertThat(
+              swarm.await(
+                  view ->
+                      view.tasks().stream()
+                          .anyMatch(task -> task.status().reason() instanceof Reason.Allocation),
+                  Duration.ofSeconds(60)))
+          .isTrue();
 
       assertThat(run("doctor", "--engine", socket))
           .startsWith("1 service web waits: ")

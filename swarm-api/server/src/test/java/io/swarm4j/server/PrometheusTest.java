@@ -122,7 +122,7 @@ class PrometheusTest {
     Swarm swarm = own(Swarm.builder().image("app", task -> task.awaitStop()).start());
     swarm.networks().create(NetworkSpec.overlay("back"));
     swarm.services().create(ServiceSpec.of("web", "app").withReplicas(2).withNetwork("back"));
-    swarm.services().await("web", Duration.ofSeconds(30));
+    swarm.services().awaitConverged("web", Duration.ofSeconds(30));
     NodeSeat seat = NodeSeat.embedded(swarm, "m1");
     NodeMetrics metrics = own(new NodeMetrics(seat));
     Path socket = folder.resolve("engine.sock");

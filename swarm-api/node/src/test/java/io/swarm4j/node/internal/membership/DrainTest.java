@@ -62,7 +62,7 @@ class DrainTest {
   @Test
   void theTasksRunElsewhereBeforeItStopsAndItIsActiveWhenItIsBack() {
     swarm.services().create(TestNodes.idle("web", 4));
-    swarm.services().await("web", LIMIT);
+    swarm.services().awaitConverged("web", LIMIT);
     assertThat(places(swarm.view())).contains(worker.id());
 
     worker.drain(LIMIT);
@@ -83,8 +83,8 @@ class DrainTest {
   void itDoesNotWaitForTasksThatOnlyItMayRun() {
     swarm.services().create(TestNodes.idle("db", 2).withConstraint("node.hostname==w1"));
     swarm.services().create(TestNodes.idle("web", 4));
-    swarm.services().await("db", LIMIT);
-    swarm.services().await("web", LIMIT);
+    swarm.services().awaitConverged("db", LIMIT);
+    swarm.services().awaitConverged("web", LIMIT);
 
     worker.drain(Duration.ofHours(1));
 
@@ -144,7 +144,7 @@ class DrainTest {
   void oneWhoseTasksNobodyCouldTakeKeepsThem() {
     swarm.nodes().availability("w1", Availability.PAUSE);
     swarm.services().create(TestNodes.idle("web", 1));
-    swarm.services().await("web", LIMIT);
+    swarm.services().awaitConverged("web", LIMIT);
 
     manager.drain(LIMIT);
 

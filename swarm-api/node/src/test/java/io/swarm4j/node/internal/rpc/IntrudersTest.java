@@ -272,7 +272,7 @@ class IntrudersTest {
   void aWorkerHasNoWayIntoTheTasksOfOthers() throws Exception {
     SwarmNode worker = nodes.worker(manager, "w1");
     manager.swarm().services().create(TestNodes.idle("secluded", 1));
-    manager.swarm().services().await("secluded", TestNodes.LIMIT);
+    manager.swarm().services().awaitConverged("secluded", TestNodes.LIMIT);
     Task task = manager.swarm().services().tasks("secluded").get(0);
     NodeCredentials own =
         credentials(
