@@ -45,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * @param ulimits resource limits by name
  * @param moreHosts more addresses for the names in {@code hosts}
  * @param healthTimes other times for the image's health check, if {@code health} is null
- * @param hiddenEnv variables of the image that the task does not get; nodes of version 0.1.0,
- *     which took them for left out, pass them on
+ * @param hiddenEnv variables of the image that the task does not get; nodes of version 0.1.0, which
+ *     took them for left out, pass them on
  * @param envOrder the order of the variables' names in the request, for clients that compare specs;
  *     empty for alphabetical order
  * @param oomScoreAdj how likely the kernel kills the task when memory runs out, -1000 to 1000

@@ -104,8 +104,8 @@ public final class OutdatedTasks {
   }
 
   /**
-   * A spec of version 0.1.0 with what that left out of the environment, as the first later spec
-   * has it that says something.
+   * A spec of version 0.1.0 with what that left out of the environment, as the first later spec has
+   * it that says something.
    */
   private static TaskSpec withEnv(Service service, TaskSpec old) {
     ContainerSpec first = service.spec().task().container();
