@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ServiceSpec;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm whose managers replicate their state, in one JVM. */
 @Timeout(180)
+@Tag("slow")
 class ReplicatedSwarmTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
