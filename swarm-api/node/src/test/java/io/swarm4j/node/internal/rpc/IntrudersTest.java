@@ -455,7 +455,7 @@ class IntrudersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7,9", "1,1"})
+  @CsvSource({"7,9", "1,1", "1,2"})
   void versionsWithoutOverlapAreNamed(int oldest, int newest) {
     Versions spoken = new Versions(oldest, newest);
     SwarmNode worker = nodes.worker(manager, "w1");
@@ -473,7 +473,7 @@ class IntrudersTest {
                       .call(HostPort.parse(manager.address()), NodeProtocol.RENEW, renewal(), CALL)
                       .toCompletableFuture()
                       .join())
-          .hasMessageContaining("this swarm speaks 2-2, the caller " + spoken);
+          .hasMessageContaining("this swarm speaks 3-3, the caller " + spoken);
     }
   }
 
