@@ -207,7 +207,7 @@ class SeveralFilesTest {
   }
 
   @Test
-  void textInNoKnownEncodingNamesTheOneThatWasTried() throws IOException {
+  void textInNoKnownEncodingIsRefusedWithLineAndRemedy() throws IOException {
     Path file = folder.resolve("x.yml");
     Files.write(file, new byte[] {'a', ':', ' ', (byte) 0xe9, '\n'});
 
@@ -215,6 +215,6 @@ class SeveralFilesTest {
         .hasMessageContaining("is not UTF-8 text");
     Files.write(file, new byte[] {(byte) 0xff, (byte) 0xfe, 0, (byte) 0xd8});
     assertThatThrownBy(() -> ComposeFile.read(file, ComposeOptions.of("s")))
-        .hasMessageContaining("is not UTF-16LE text");
+        .hasMessageContainingAll("line 1", "save the file as UTF-8");
   }
 }
