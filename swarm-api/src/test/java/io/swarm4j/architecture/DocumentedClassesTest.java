@@ -1,0 +1,72 @@
+package io.swarm4j.architecture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A reader finds each class that the pages for maintainers name, and only one of that name. */
+class DocumentedClassesTest {
+  private static final Path ROOT = Path.of("..");
+
+  /** A name in upper camel case as code, with the end of its package where it is ambiguous. */
+  private static final Pattern CLASS = Pattern.compile("`((?:[a-z0-9]+\\.)*[A-Z][a-z]\\w*)`");
+
+  @Test
+  void theArchitecturePageNamesClassesThatExist() throws IOException {
+    assertEachIsOneFile(Files.readString(ROOT.resolve("docs/architecture.md")));
+  }
+
+  @Test
+  void theChecklistForANewFieldNamesClassesThatExist() throws IOException {
+    assertEachIsOneFile(
+        Stream.of(Files.readString(ROOT.resolve("CONTRIBUTING.md")).split("\n## "))
+            .filter(section -> section.startsWith("Add a field"))
+            .findFirst()
+            .orElseThrow());
+  }
+
+  private static void assertEachIsOneFile(String text) throws IOException {
+    List<Path> sources = sources();
+    assertThat(CLASS.matcher(text).results().map(found -> found.group(1)).distinct())
+        .isNotEmpty()
+        .allSatisfy(
+            name -> {
+              String file = name.replace('.', '/') + ".java";
+              assertThat(sources.stream().filter(path -> path.endsWith(file))).as(name).hasSize(1);
+            });
+  }
+
+  /** The main sources and the test classes of all artifacts. */
+  private static List<Path> sources() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (Path artifact : artifacts()) {
+      sources.addAll(filesBelow(artifact.resolve("src/main/java"), ".java"));
+      sources.addAll(filesBelow(artifact.resolve("src/test/java"), "Test.java"));
+    }
+    return sources;
+  }
+
+  private static List<Path> artifacts() throws IOException {
+    return Pattern.compile("<module>(swarm-.+)</module>")
+        .matcher(Files.readString(ROOT.resolve("pom.xml")))
+        .results()
+        .map(module -> ROOT.resolve(module.group(1)))
+        .toList();
+  }
+
+  private static List<Path> filesBelow(Path folder, String ending) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.filter(file -> file.toString().endsWith(ending)).toList();
+    }
+  }
+}
