@@ -126,12 +126,12 @@ public final class PlacementEngine {
 
   private void placeGroup(
       List<Task> tasks, Decision[] decisions, TaskGroup group, List<Integer> members, Instant now) {
-    NodeSelector fill = model.fill(group, now);
+    NodeSelector selector = model.fill(group, now);
     int slot = 0;
     Reason.@Nullable NoSuitableNode reason = null;
     for (int member : members) {
       Task task = tasks.get(member);
-      slot = slot < 0 ? -1 : fill.next();
+      slot = slot < 0 ? -1 : selector.next();
       if (slot >= 0) {
         List<GenericResource> assigned = model.settle(group, slot, task.id());
         decisions[member] = new Decision.Placed(task, model.nodes.idIn(slot), assigned);

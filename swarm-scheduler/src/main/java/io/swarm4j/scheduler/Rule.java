@@ -56,39 +56,45 @@ abstract class Rule {
     private final String service;
     private final Presence there;
     private final boolean isOwn;
-    private final @Nullable AffinityGroup circle;
+    private final @Nullable AffinityGroup affinityGroup;
 
     /**
-     * @param circle services that have to be near each other, if the group and the service are;
-     *     null if the group waits for the service
+     * @param affinityGroup services that have to be near each other, if the group and the service
+     *     are; null if the group waits for the service
      */
     Near(
-        int weight, String service, Presence there, boolean isOwn, @Nullable AffinityGroup circle) {
+        int weight,
+        String service,
+        Presence there,
+        boolean isOwn,
+        @Nullable AffinityGroup affinityGroup) {
       super(Checks.NEAR, weight);
       this.service = service;
       this.there = there;
       this.isOwn = isOwn;
-      this.circle = circle;
+      this.affinityGroup = affinityGroup;
     }
 
     @Override
     void refresh() {
       there.refresh();
-      if (circle != null) {
-        circle.refresh();
+      if (affinityGroup != null) {
+        affinityGroup.refresh();
       }
     }
 
     @Override
     boolean holds(int slot) {
-      return there.isNowhere() ? circle != null && circle.isOpen(slot) : there.around(slot) > 0;
+      return there.isNowhere()
+          ? affinityGroup != null && affinityGroup.isOpen(slot)
+          : there.around(slot) > 0;
     }
 
     @Override
     boolean isShared() {
       return isOwn
           ? weight == 0 || !there.topology().isNode()
-          : circle != null && there.isNowhere();
+          : affinityGroup != null && there.isNowhere();
     }
 
     @Override

@@ -137,26 +137,27 @@ final class RuleBook {
     }
     ServiceUsage target =
         other == null ? new ServiceUsage(group.service.id, nodes) : other; // no task of it yet
-    AffinityGroup circle =
+    AffinityGroup affinityGroup =
         affinity.isRequired() && other != null && nearBy(other).contains(group.service)
-            ? circle(group, affinity.attribute())
+            ? affinityGroup(group, affinity.attribute())
             : null;
     return new Rule.Near(
         affinity.weight(),
         affinity.service(),
         presence(target, affinity.attribute()),
         isOwn,
-        circle);
+        affinityGroup);
   }
 
-  private AffinityGroup circle(TaskGroup group, String attribute) {
-    AffinityGroup circle = new AffinityGroup(model, group, presence(group.service, attribute));
+  private AffinityGroup affinityGroup(TaskGroup group, String attribute) {
+    AffinityGroup affinityGroup =
+        new AffinityGroup(model, group, presence(group.service, attribute));
     for (ServiceUsage member : nearBy(group.service)) {
       if (member != group.service && nearBy(member).contains(group.service)) {
-        circle.add(presence(member, attribute), member.groups.get(member.groups.size() - 1));
+        affinityGroup.add(presence(member, attribute), member.groups.get(member.groups.size() - 1));
       }
     }
-    return circle;
+    return affinityGroup;
   }
 
   private Rule ofOther(TaskGroup group, Affinity affinity, TaskGroup other) {

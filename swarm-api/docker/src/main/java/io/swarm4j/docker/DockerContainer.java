@@ -142,7 +142,7 @@ final class DockerContainer extends SteppedContainer {
     String reference = task.service().task().container().image();
     image =
         runtime
-            .patience()
+            .retrying()
             .get(
                 () ->
                     runtime.ensureImage(
@@ -156,7 +156,7 @@ final class DockerContainer extends SteppedContainer {
       return; // nobody waits for it
     }
     creating = true;
-    String made = runtime.patience().get(() -> runtime.onEngine().create(task), () -> !abandoned);
+    String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
     id = made;
     runtime.created(made, this);
   }
@@ -182,7 +182,7 @@ final class DockerContainer extends SteppedContainer {
   private ContainerStatus startNow() throws InterruptedException {
     InspectContainerResponse found;
     try {
-      RuntimeException refusal = runtime.patience().get(this::startOnce).orElse(null);
+      RuntimeException refusal = runtime.retrying().get(this::startOnce).orElse(null);
       found = inspected();
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
@@ -229,7 +229,7 @@ final class DockerContainer extends SteppedContainer {
 
   private InspectContainerResponse inspected() throws InterruptedException {
     return runtime
-        .patience()
+        .retrying()
         .insist(() -> runtime.onEngine().inspect(knownId()), () -> !ended.get());
   }
 
@@ -309,7 +309,7 @@ final class DockerContainer extends SteppedContainer {
         .work()
         .<Void>call(
             () -> {
-              runtime.patience().get(() -> runtime.onEngine().kill(knownId(), "SIG" + signal));
+              runtime.retrying().get(() -> runtime.onEngine().kill(knownId(), "SIG" + signal));
               return null;
             });
   }

@@ -67,7 +67,7 @@ public final class DockerRuntime implements Runtime {
   private final Loop loop;
   private final BlockingWork work;
   private final EngineWatch watch;
-  private final RetryingCalls patience;
+  private final RetryingCalls retrying;
   private final BackoffRetryQueue signals;
   private final BackoffRetryQueue looks;
   private final BackoffRetryQueue removalCalls;
@@ -97,7 +97,7 @@ public final class DockerRuntime implements Runtime {
     // Containers that were connected to networks later have no labels of ours.
     Map<String, String> watched = kernel() == null ? ContainerLabels.of(owner) : Map.of();
     this.watch = new EngineWatch(engine, watched, builder.signsOfLife, loop, work, new Followed());
-    this.patience = new RetryingCalls(watch, builder.time.newChance());
+    this.retrying = new RetryingCalls(watch, builder.time.newChance());
     this.signals = insistent(builder);
     this.looks = insistent(builder);
     this.removalCalls = insistent(builder);
@@ -245,8 +245,8 @@ public final class DockerRuntime implements Runtime {
     return work;
   }
 
-  RetryingCalls patience() {
-    return patience;
+  RetryingCalls retrying() {
+    return retrying;
   }
 
   ContainerRemovals removals() {

@@ -43,13 +43,13 @@ final class EngineAttachment implements Interaction {
     this.output =
         work.callUntilDone(
             () -> {
-              try (HijackedStream conversation =
+              try (HijackedStream hijacked =
                   HijackedStream.open(engine.address(), path(input), "")) {
                 if (input) {
                   // the engine would take the end of the input for that of the whole connection
-                  work.execute(() -> conversation.sendOpenEnded(streams.stdin()));
+                  work.execute(() -> hijacked.sendOpenEnded(streams.stdin()));
                 }
-                conversation.receive(terminal, streams);
+                hijacked.receive(terminal, streams);
               }
               return null;
             });

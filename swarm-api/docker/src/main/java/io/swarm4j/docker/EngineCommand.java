@@ -93,7 +93,7 @@ final class EngineCommand implements Interaction {
     String created = create();
     id = created;
     StartErrors out = new StartErrors(streams.stdout(), streams.stderr());
-    try (HijackedStream conversation =
+    try (HijackedStream hijacked =
         HijackedStream.open(
             engine.address(),
             "/" + engine.version() + "/exec/" + created + "/start",
@@ -102,9 +102,9 @@ final class EngineCommand implements Interaction {
         resizeNow(created, spec.size());
       }
       if (spec.stdin()) {
-        work.execute(() -> conversation.send(streams.stdin()));
+        work.execute(() -> hijacked.send(streams.stdin()));
       }
-      conversation.receive(spec.tty(), new ExecStreams(streams.stdin(), out, streams.stderr()));
+      hijacked.receive(spec.tty(), new ExecStreams(streams.stdin(), out, streams.stderr()));
     } catch (IOException failure) {
       endAbandoned(created);
       if (Thread.interrupted()) {

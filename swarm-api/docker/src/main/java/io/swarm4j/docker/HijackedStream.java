@@ -50,9 +50,9 @@ final class HijackedStream implements AutoCloseable {
       out.write(head.getBytes(StandardCharsets.ISO_8859_1));
       out.write(body);
       out.flush();
-      HijackedStream conversation = new HijackedStream(connection);
-      conversation.awaitAgreement();
-      return conversation;
+      HijackedStream hijacked = new HijackedStream(connection);
+      hijacked.awaitAgreement();
+      return hijacked;
     } catch (IOException | RuntimeException failure) {
       connection.close();
       throw failure;

@@ -46,7 +46,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final NetworkNamespace namespace;
   private final Runnable enter;
   private volatile @Nullable SwarmSocket socket;
-  private volatile @Nullable KernelPlaneSession life;
+  private volatile @Nullable KernelPlaneSession session;
 
   private KernelDocker(
       EngineAddress engine, Ip address, NetworkNamespace namespace, Runnable enter) {
@@ -98,7 +98,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
         DockerRuntime.builder(time, options.name()).engine(engine).swarmSocket(socket);
     KernelPlaneSession begun =
         new KernelPlaneSession(containers, address, namespace, enter, options, time);
-    life = begun;
+    session = begun;
     return new ClosingRuntime(begun.runtime(), begun::leave);
   }
 
@@ -107,7 +107,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
    * and traffic goes on to whom it went. Whatever ends the node later finds nothing to end.
    */
   public void detach() {
-    KernelPlaneSession open = life;
+    KernelPlaneSession open = session;
     if (open != null) {
       open.detach();
     }
@@ -159,7 +159,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   private KernelPlaneSession begun() {
-    KernelPlaneSession present = life;
+    KernelPlaneSession present = session;
     if (present == null) {
       throw new IllegalStateException("the runtime comes first");
     }

@@ -96,7 +96,7 @@ public final class EngineApi implements AutoCloseable {
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
     ExecSessions sessions = new ExecSessions(time.newChance());
     Routes routes = routes(sessions);
-    OriginGuard doorkeeper = new OriginGuard(Set.copyOf(builder.names));
+    OriginGuard originGuard = new OriginGuard(Set.copyOf(builder.names));
     try {
       events.prepare();
       if (engine != null) {
@@ -108,10 +108,10 @@ public final class EngineApi implements AutoCloseable {
               time,
               builder.listens,
               builder.limits,
-              request -> answer(request, routes, doorkeeper),
+              request -> answer(request, routes, originGuard),
               engine == null
                   ? Outlet.NONE
-                  : new EngineOutlet(access, engine, doorkeeper, sessions));
+                  : new EngineOutlet(access, engine, originGuard, sessions));
     } catch (RuntimeException | LinkageError failed) {
       closeSources();
       throw failed;
@@ -138,9 +138,9 @@ public final class EngineApi implements AutoCloseable {
     new ImageRoutes(access, volumes).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
     if (access.engine() != null) {
-      ContainerAttachments places = new ContainerAttachments(access, guests);
-      new GuestRoutes(access, access.engine(), places).addTo(routes);
-      new ConnectRoutes(access, access.engine(), places).addTo(routes);
+      ContainerAttachments attachments = new ContainerAttachments(access, guests);
+      new GuestRoutes(access, access.engine(), attachments).addTo(routes);
+      new ConnectRoutes(access, access.engine(), attachments).addTo(routes);
     }
     return routes;
   }
@@ -155,10 +155,11 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(seat);
   }
 
-  private CompletionStage<Response> answer(Request request, Routes routes, OriginGuard doorkeeper) {
+  private CompletionStage<Response> answer(
+      Request request, Routes routes, OriginGuard originGuard) {
     CompletionStage<Response> answer;
     try {
-      doorkeeper.check(request);
+      originGuard.check(request);
       Response watched = monitor.answer(request);
       if (watched != null) {
         return CompletableFuture.completedFuture(watched);

@@ -29,13 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class MonitorApi implements AutoCloseable {
   private final HttpServer server;
   private final MonitorRoutes routes;
-  private final @Nullable OriginGuard doorkeeper;
+  private final @Nullable OriginGuard originGuard;
   private final PerSwarm<Dashboard> dashboard;
 
   private MonitorApi(NodeSeat seat, Listen.Tcp listen, @Nullable Supplier<String> metrics) {
     routes = new MonitorRoutes(seat, metrics);
     // With TLS, the certificate says under which names this is reached.
-    doorkeeper = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
+    originGuard = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
     dashboard = new PerSwarm<>(seat, Dashboard::withoutOutput);
     server =
         HttpServer.start(
@@ -87,8 +87,8 @@ public final class MonitorApi implements AutoCloseable {
 
   private CompletionStage<Response> answer(Request request) {
     try {
-      if (doorkeeper != null) {
-        doorkeeper.check(request);
+      if (originGuard != null) {
+        originGuard.check(request);
       }
       Response answer = routes.answer(request);
       if (answer != null) {

@@ -40,16 +40,16 @@ public final class Forwarder implements AutoCloseable {
   private static final Duration CATCH_UP = Duration.ofMillis(2);
 
   private final Manager manager;
-  private final AppliedRequestIds carriedOut;
+  private final AppliedRequestIds applied;
   private final LeaderLink link;
   private final Chance chance; // of the manager's loop
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // of the manager's loop
   private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  Forwarder(Manager manager, AppliedRequestIds carriedOut, LeaderLink link, Chance chance) {
+  Forwarder(Manager manager, AppliedRequestIds applied, LeaderLink link, Chance chance) {
     this.manager = manager;
-    this.carriedOut = carriedOut;
+    this.applied = applied;
     this.link = link;
     this.chance = chance;
   }
@@ -139,7 +139,7 @@ public final class Forwarder implements AutoCloseable {
     private void run(long current) {
       tries++;
       call.cancel(false);
-      if (sent != 0 && carriedOut.forget(sent)) {
+      if (sent != 0 && applied.forget(sent)) {
         whenDone.run();
         return;
       }
@@ -192,7 +192,7 @@ public final class Forwarder implements AutoCloseable {
       } else {
         sent = chance.nextLong();
         whenDone = () -> result.complete(asStored(value));
-        carriedOut.expect(sent);
+        applied.expect(sent);
         send(write(view, tx, changes, actor, sent), whenDone, () -> result.complete(value));
       }
     }
@@ -236,7 +236,7 @@ public final class Forwarder implements AutoCloseable {
 
     /** The answer did not come, which is no failure if the log has shown the commit. */
     private void fail(Throwable reason) {
-      if (carriedOut.forget(sent)) {
+      if (applied.forget(sent)) {
         whenDone.run();
       } else {
         result.completeExceptionally(reason);
@@ -246,7 +246,7 @@ public final class Forwarder implements AutoCloseable {
     private void heard(Outcome outcome, Runnable whenCommitted, Runnable unseen) {
       Long committed = outcome.committed();
       if (committed != null) {
-        carriedOut.forget(sent);
+        applied.forget(sent);
         settle();
         whenAt(committed, whenCommitted, unseen);
       } else {

@@ -105,11 +105,11 @@ public final class AllocationCheck {
   }
 
   /** Where a ledger and the store do not agree on who holds what. */
-  static List<String> differences(AllocatorState ledger, State state) {
+  static List<String> differences(AllocatorState allocations, State state) {
     List<String> found = new ArrayList<>();
     Holdings holdings = Holdings.of(state);
     for (Network network : state.networks()) {
-      SortedMap<Ip, Id> remembered = ledger.networks().addresses().holders(network.id());
+      SortedMap<Ip, Id> remembered = allocations.networks().addresses().holders(network.id());
       SortedMap<Ip, Id> stored = new TreeMap<>();
       holdings.of(network.id()).forEach((ip, holders) -> stored.put(ip, holders.get(0)));
       remembered.entrySet().removeIf(entry -> isReservation(state, network, entry, stored));
@@ -124,7 +124,7 @@ public final class AllocationCheck {
             .filter(port -> port.protocol() == protocol)
             .forEach(port -> stored.put(port.published(), service.id()));
       }
-      SortedMap<Integer, ServiceId> remembered = ledger.services().ports().holders(protocol);
+      SortedMap<Integer, ServiceId> remembered = allocations.services().ports().holders(protocol);
       if (!remembered.equals(stored)) {
         found.add(protocol + " ports: stored " + stored + ", ledger " + remembered);
       }

@@ -25,7 +25,7 @@ public final class Allocator implements Reconciler {
     this.options = options;
   }
 
-  private record Session(Control control, AllocatorState ledger) {}
+  private record Session(Control control, AllocatorState allocations) {}
 
   @Override
   public void begin(Control control, Transaction tx) {
@@ -37,14 +37,14 @@ public final class Allocator implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     if (session != null) {
       for (Change change : changes) {
-        session.ledger.absorb(change, tx);
+        session.allocations.absorb(change, tx);
       }
       work(tx);
     }
   }
 
   private void work(Transaction tx) {
-    if (session != null && !session.ledger.work(tx)) {
+    if (session != null && !session.allocations.work(tx)) {
       session.control.again();
     }
   }
@@ -62,6 +62,6 @@ public final class Allocator implements Reconciler {
    * @return what differs, in words; empty if nothing does, or if it does not lead
    */
   public List<String> differences(State state) {
-    return session == null ? List.of() : AllocationCheck.differences(session.ledger, state);
+    return session == null ? List.of() : AllocationCheck.differences(session.allocations, state);
   }
 }

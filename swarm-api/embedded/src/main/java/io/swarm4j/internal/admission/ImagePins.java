@@ -37,7 +37,7 @@ public final class ImagePins {
     this.found = found;
   }
 
-  /** Goes on with the digests of what these specs run; at once where there is nobody to ask. */
+  /** Continues with the digests of what these specs run; at once if there is no resolver. */
   public static <T> CompletionStage<T> ask(
       ImageResolver resolver,
       Collection<ServiceSpec> specs,
@@ -75,8 +75,8 @@ public final class ImagePins {
             ? failure.getCause()
             : failure;
     LOG.warn(
-        "image={} could not be asked of its registry, to record its digest: each node will pull it"
-            + " for itself, and nodes may come to run different versions: {}",
+        "image={} could not be resolved to a digest by its registry: each node will pull the tag"
+            + " itself, so nodes may run different versions: {}",
         tag,
         cause.getMessage());
     return Optional.empty();
@@ -85,7 +85,7 @@ public final class ImagePins {
   /**
    * The spec with the digest of its image.
    *
-   * @param present the spec before; its digest stays where nobody could tell the tag's
+   * @param present the spec before; its digest stays if the tag could not be resolved
    */
   public ServiceSpec pin(ServiceSpec spec, @Nullable ServiceSpec present) {
     String image = image(spec);

@@ -27,16 +27,16 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Jobs} as transactions on the leader. */
-public record JobsApi(Host engine) implements Jobs {
+public record JobsApi(Host host) implements Jobs {
 
   @Override
   public JobRun run(String job, Map<String, String> parameters) {
-    return engine.join(runAsync(job, parameters));
+    return host.join(runAsync(job, parameters));
   }
 
   @Override
   public CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters) {
-    return engine.submit(tx -> start(tx, find(tx, job), parameters));
+    return host.submit(tx -> start(tx, find(tx, job), parameters));
   }
 
   private static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
@@ -59,12 +59,12 @@ public record JobsApi(Host engine) implements Jobs {
 
   @Override
   public JobRun cancel(String job, int iteration) {
-    return engine.join(cancelAsync(job, iteration));
+    return host.join(cancelAsync(job, iteration));
   }
 
   @Override
   public CompletionStage<JobRun> cancelAsync(String job, int iteration) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Service service = find(tx, job);
           JobRun run = run(service, iteration);
@@ -105,13 +105,13 @@ public record JobsApi(Host engine) implements Jobs {
 
   @Override
   public List<JobRun> runs(String job) {
-    JobStatus status = find(engine.view(), job).job();
+    JobStatus status = find(host.view(), job).job();
     return status == null ? List.of() : status.runs();
   }
 
   @Override
   public Optional<Instant> next(String job) {
-    Service service = find(engine.view(), job);
+    Service service = find(host.view(), job);
     JobSchedule schedule = service.spec().effectiveJob().schedule();
     JobStatus status = service.job();
     if (schedule == null) {
@@ -120,24 +120,23 @@ public record JobsApi(Host engine) implements Jobs {
     Instant upTo = status == null ? null : status.scheduledUpTo();
     return Optional.ofNullable(
         CronCalendar.INSTANCE.next(
-            schedule, Objects.requireNonNullElse(upTo, engine.options().time().now())));
+            schedule, Objects.requireNonNullElse(upTo, host.options().time().now())));
   }
 
   @Override
   public JobRun await(String job, int iteration, Duration timeout) {
-    return engine.waiting().join(awaitAsync(job, iteration, timeout), timeout.plusSeconds(5));
+    return host.waiting().join(awaitAsync(job, iteration, timeout), timeout.plusSeconds(5));
   }
 
   @Override
   public CompletionStage<JobRun> awaitAsync(String job, int iteration, Duration timeout) {
-    Service service = find(engine.view(), job);
+    Service service = find(host.view(), job);
     JobRun known = run(service, iteration);
-    return engine
-        .watches()
+    return host.watches()
         .awaitAsync(view -> !isActive(view, service.id(), iteration), timeout)
         .thenApply(
             inTime -> {
-              Service now = engine.known().service(service.id());
+              Service now = host.known().service(service.id());
               JobRun latest = now == null || now.job() == null ? null : now.job().run(iteration);
               return latest == null ? known : latest;
             });

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements {@link Networks} as transactions on the leader. */
-public record NetworksApi(Host engine) implements Networks {
+public record NetworksApi(Host host) implements Networks {
   private static final Logger LOG = LoggerFactory.getLogger(NetworksApi.class);
 
   /** Longer than tasks usually get to stop. */
@@ -41,14 +41,14 @@ public record NetworksApi(Host engine) implements Networks {
 
   @Override
   public Network create(NetworkSpec spec) {
-    return engine.join(createAsync(spec));
+    return host.join(createAsync(spec));
   }
 
   @Override
   public CompletionStage<Network> createAsync(NetworkSpec spec) {
-    return engine.submit(
+    return host.submit(
         tx -> {
-          NetworkSurroundings surroundings = engine.network().surroundings(tx);
+          NetworkSurroundings surroundings = host.network().surroundings(tx);
           boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
           NetworkSpec usable = ofStack ? surroundings.ofStack(spec) : spec;
           Admission.newNetwork(tx, usable, surroundings);
@@ -56,22 +56,21 @@ public record NetworksApi(Host engine) implements Networks {
             LOG.warn(NetworkSurroundings.otherSubnet(spec));
           }
           surroundings.shortfall(spec).ifPresent(LOG::warn);
-          return tx.put(Network.create(engine.ids().network(), usable));
+          return tx.put(Network.create(host.ids().network(), usable));
         });
   }
 
   @Override
   public void remove(String network) {
-    engine.join(removeAsync(network));
+    host.join(removeAsync(network));
   }
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String network) {
     NetworkId id = get(network).id();
-    return engine
-        .watches()
+    return host.watches()
         .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)
-        .thenCompose(inTime -> engine.submit(tx -> remove(tx, network)))
+        .thenCompose(inTime -> host.submit(tx -> remove(tx, network)))
         .thenAccept(removed -> {});
   }
 
@@ -151,18 +150,18 @@ public record NetworksApi(Host engine) implements Networks {
 
   @Override
   public Network get(String network) {
-    Network builtIn = builtIn(engine.view(), network);
-    return builtIn == null ? Lookup.network(engine.view(), network) : builtIn;
+    Network builtIn = builtIn(host.view(), network);
+    return builtIn == null ? Lookup.network(host.view(), network) : builtIn;
   }
 
   @Override
   public Network addPool(String network, IpPool pool) {
-    return engine.join(addPoolAsync(network, pool));
+    return host.join(addPoolAsync(network, pool));
   }
 
   @Override
   public CompletionStage<Network> addPoolAsync(String network, IpPool pool) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Network present = changeable(tx, network);
           List<IpPool> pools = new ArrayList<>(present.spec().pools());
@@ -172,7 +171,7 @@ public record NetworksApi(Host engine) implements Networks {
           pools.add(pool);
           NetworkSpec wider = present.spec().withPools(pools);
           Check.of("NetworkSpec")
-              .addAll(engine.network().surroundings(tx).check(tx, wider, present.id()))
+              .addAll(host.network().surroundings(tx).check(tx, wider, present.id()))
               .orThrow();
           return tx.put(
               new Network(present.id(), present.meta(), wider, present.pools(), present.vni()));
@@ -181,16 +180,16 @@ public record NetworksApi(Host engine) implements Networks {
 
   @Override
   public List<PoolUsage> usage(String network) {
-    return Holdings.of(engine.view()).usage(get(network));
+    return Holdings.of(host.view()).usage(get(network));
   }
 
   @Override
   public SortedMap<Ip, List<Id>> holders(String network) {
-    return Holdings.of(engine.view()).of(get(network).id());
+    return Holdings.of(host.view()).of(get(network).id());
   }
 
   @Override
   public List<Network> list() {
-    return engine.view().networks().stream().sorted(Comparator.comparing(Network::name)).toList();
+    return host.view().networks().stream().sorted(Comparator.comparing(Network::name)).toList();
   }
 }

@@ -14,26 +14,26 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Implements {@link Rebalance} as transactions on the leader. */
-public record RebalanceApi(Host engine) implements Rebalance {
+public record RebalanceApi(Host host) implements Rebalance {
 
   @Override
   public RebalancePlan plan() {
-    return plan(engine.view());
+    return plan(host.view());
   }
 
   private RebalancePlan plan(State state) {
-    EngineOptions options = engine.options();
+    EngineOptions options = host.options();
     return RebalancePlanner.plan(state, options.placement(), options.time().now());
   }
 
   @Override
   public Rebalancing apply(RebalancePlan plan) {
-    return engine.join(applyAsync(plan));
+    return host.join(applyAsync(plan));
   }
 
   @Override
   public CompletionStage<Rebalancing> applyAsync(RebalancePlan plan) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           if (!plan(tx).moves().equals(plan.moves())) {
             throw new ConflictException(
@@ -47,12 +47,12 @@ public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override
   public Rebalancing start() {
-    return engine.join(startAsync());
+    return host.join(startAsync());
   }
 
   @Override
   public CompletionStage<Rebalancing> startAsync() {
-    return engine.submit(RebalanceApi::start);
+    return host.submit(RebalanceApi::start);
   }
 
   private static Rebalancing start(Transaction tx) {
@@ -67,12 +67,12 @@ public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override
   public Rebalancing cancel() {
-    return engine.join(cancelAsync());
+    return host.join(cancelAsync());
   }
 
   @Override
   public CompletionStage<Rebalancing> cancelAsync() {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Rebalancing present = tx.cluster().rebalancing();
           if (present == null || !present.isUnderWay()) {
@@ -88,17 +88,17 @@ public record RebalanceApi(Host engine) implements Rebalance {
 
   @Override
   public Optional<Rebalancing> last() {
-    return Optional.ofNullable(engine.view().cluster().rebalancing());
+    return Optional.ofNullable(host.view().cluster().rebalancing());
   }
 
   @Override
   public boolean await(Duration timeout) {
-    return engine.watches().await(view -> !isUnderWay(view), timeout);
+    return host.watches().await(view -> !isUnderWay(view), timeout);
   }
 
   @Override
   public CompletionStage<Boolean> awaitAsync(Duration timeout) {
-    return engine.watches().awaitAsync(view -> !isUnderWay(view), timeout);
+    return host.watches().awaitAsync(view -> !isUnderWay(view), timeout);
   }
 
   private static boolean isUnderWay(State state) {

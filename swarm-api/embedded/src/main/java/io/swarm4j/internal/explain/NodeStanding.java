@@ -31,7 +31,7 @@ public record NodeStanding(
   /** What can be said of a node. */
   public NodeAccount account(Node node) {
     boolean ready = node.status().state() == NodeState.READY;
-    int running = // of a node that is unreachable nobody knows what has ended there
+    int running = // what has ended on an unreachable node is unknown
         (int)
             view.tasksOn(node.id()).stream()
                 .filter(task -> task.state() == TaskState.RUNNING)

@@ -17,7 +17,7 @@ import java.util.Map;
 public final class DrainAuthors {
   private final List<HistoryEntry> newestFirst;
 
-  /** By cause, where the entries stand that do not name anybody yet. */
+  /** By cause, the positions of the entries that have no author yet. */
   private final Map<String, List<Integer>> nameless = new HashMap<>();
 
   DrainAuthors(List<HistoryEntry> newestFirst) {

@@ -24,7 +24,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The history that a state carries. */
-public record HistoryApi(Present engine) implements History {
+public record HistoryApi(Present host) implements History {
 
   /** Gives the state whose history is read. */
   @FunctionalInterface
@@ -66,7 +66,7 @@ public record HistoryApi(Present engine) implements History {
       String key,
       Function<View, List<T>> present,
       BiFunction<View, T, String> name) {
-    View view = engine.view();
+    View view = host.view();
     List<HistoryEntry> entries =
         read(
             view,
@@ -89,7 +89,7 @@ public record HistoryApi(Present engine) implements History {
   @Override
   public List<HistoryEntry> of(Id id) {
     return read(
-        engine.view(),
+        host.view(),
         Instant.MAX,
         (next, past, any) -> any && past.object(id) == null,
         (object, words) -> object.id().equals(id));
@@ -98,10 +98,7 @@ public record HistoryApi(Present engine) implements History {
   @Override
   public List<HistoryEntry> during(Instant after, Instant upTo) {
     return read(
-        engine.view(),
-        upTo,
-        (next, past, any) -> !next.at().isAfter(after),
-        (object, words) -> true);
+        host.view(), upTo, (next, past, any) -> !next.at().isAfter(after), (object, words) -> true);
   }
 
   private static List<HistoryEntry> read(
@@ -134,7 +131,7 @@ public record HistoryApi(Present engine) implements History {
 
   @Override
   public View at(long revision) {
-    View present = engine.view();
+    View present = host.view();
     long first = StoredHistory.since(present);
     if (revision < first || revision > present.revision()) {
       throw new NotFoundException(
@@ -150,7 +147,7 @@ public record HistoryApi(Present engine) implements History {
 
   @Override
   public View at(Instant time) {
-    View present = engine.view();
+    View present = host.view();
     Instant first = StoredHistory.sinceTime(present);
     if (time.isBefore(first)) {
       throw new NotFoundException(
@@ -183,11 +180,11 @@ public record HistoryApi(Present engine) implements History {
 
   @Override
   public long firstRevision() {
-    return StoredHistory.since(engine.view());
+    return StoredHistory.since(host.view());
   }
 
   @Override
   public Instant firstTime() {
-    return StoredHistory.sinceTime(engine.view());
+    return StoredHistory.sinceTime(host.view());
   }
 }

@@ -170,7 +170,7 @@ public final class DryRun implements AutoCloseable {
   }
 
   private Node node(NodeId id) {
-    return Objects.requireNonNull(store.view().node(id), "nobody removes it");
+    return Objects.requireNonNull(store.view().node(id), "a dry run does not remove it");
   }
 
   private LeavingTasks leavingTasks() {
@@ -220,7 +220,7 @@ public final class DryRun implements AutoCloseable {
     View end = store.view();
     Convergence outcome = present().judge(id);
     Service before = start.service(id);
-    Service after = Objects.requireNonNull(end.service(id), "nobody removes it");
+    Service after = Objects.requireNonNull(end.service(id), "a dry run does not remove it");
     UpdateStatus update = after.updateStatus();
     Course course = courses.computeIfAbsent(id, this::course);
     return new ServicePlan(

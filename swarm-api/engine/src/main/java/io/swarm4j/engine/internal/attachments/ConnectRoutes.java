@@ -37,12 +37,12 @@ public final class ConnectRoutes {
 
   private final Access access;
   private final LocalEngine engine;
-  private final ContainerAttachments places;
+  private final ContainerAttachments attachments;
 
-  public ConnectRoutes(Access access, LocalEngine engine, ContainerAttachments places) {
+  public ConnectRoutes(Access access, LocalEngine engine, ContainerAttachments attachments) {
     this.access = access;
     this.engine = engine;
-    this.places = places;
+    this.attachments = attachments;
   }
 
   /** Whether a path below {@code /networks} is one of these. */
@@ -78,7 +78,7 @@ public final class ConnectRoutes {
         ContainerAttachments.wish(reference, settings, container.at("/Config/Hostname").asText());
     String image = container.at("/Config/Image").asText("none");
     Guests.Place place =
-        places.attach(
+        attachments.attach(
             new Guests.Guest(
                 name(container),
                 image,
@@ -91,10 +91,11 @@ public final class ConnectRoutes {
     try {
       Network network = place.networks().get(0);
       requireConnectable(container, network); // a worker may not have known of it
-      places.identify(service, container);
-      TaskId task = places.awaitAddresses(service).id();
+      attachments.identify(service, container);
+      TaskId task = attachments.awaitAddresses(service).id();
       requireDone(
-          places.run(task, Json.bytes(settings), Guests.CONNECT, container.path("Id").asText()),
+          attachments.run(
+              task, Json.bytes(settings), Guests.CONNECT, container.path("Id").asText()),
           network);
       return true;
     } catch (RuntimeException failed) {
@@ -176,8 +177,8 @@ public final class ConnectRoutes {
 
   private void release(String task, Network network) {
     TaskId id = TaskId.parse(task);
-    requireDone(places.run(id, new byte[0], Guests.DISCONNECT), network);
-    places.awaitRelease(id);
+    requireDone(attachments.run(id, new byte[0], Guests.DISCONNECT), network);
+    attachments.awaitRelease(id);
   }
 
   /** The task by which a place was added to its container; empty if that was created with it. */

@@ -33,10 +33,10 @@ public final class GuestRoutes {
 
   private final Access access;
   private final LocalEngine engine;
-  private final ContainerAttachments places;
+  private final ContainerAttachments attachments;
 
-  public GuestRoutes(Access access, LocalEngine engine, ContainerAttachments places) {
-    this.places = places;
+  public GuestRoutes(Access access, LocalEngine engine, ContainerAttachments attachments) {
+    this.attachments = attachments;
     this.access = access;
     this.engine = engine;
   }
@@ -65,7 +65,7 @@ public final class GuestRoutes {
                             "/containers/"
                                 + call.query().get("name", "").replaceFirst("^/", "")
                                 + "/json")
-                        .thenAccept(places::identify)
+                        .thenAccept(attachments::identify)
                         .handle((told, removedMeanwhile) -> answer));
   }
 
@@ -79,7 +79,7 @@ public final class GuestRoutes {
         body, body.path("Labels")); // if it was copied from another
     NodeSeat seat = access.seat();
     Guests.Place place =
-        places.attach(
+        attachments.attach(
             new Guests.Guest(
                 call.query().get("name", ""),
                 body.path("Image").asText("none"),
@@ -92,7 +92,8 @@ public final class GuestRoutes {
     CompletionStage<Response> answer;
     try {
       nameById(body, place.networks());
-      byte[] known = places.run(places.awaitAddresses(service).id(), Json.bytes(body), "create");
+      byte[] known =
+          attachments.run(attachments.awaitAddresses(service).id(), Json.bytes(body), "create");
       if (call.version().isAtLeast(1, 44) && engine.newestHeard().isAtLeast(1, 44)) {
         known = withLinkAddressOnce(known);
       }
@@ -109,7 +110,7 @@ public final class GuestRoutes {
             String id = Json.object(whole.body()).path("Id").asText();
             engine
                 .read("/containers/" + id + "/json")
-                .thenAccept(container -> places.identify(service, container));
+                .thenAccept(container -> attachments.identify(service, container));
           }
         });
   }

@@ -56,7 +56,7 @@ public final class NetworkStatePublisher {
   }
 
   /** Tells everything anew, if the worker has any use for it. */
-  public void begin(View view, NetworkStateProjection excerpts) {
+  public void begin(View view, NetworkStateProjection projection) {
     begun = isWanted(view);
     if (!begun) {
       return;
@@ -65,14 +65,14 @@ public final class NetworkStatePublisher {
     encrypted = isEncrypted(view);
     List<StoreObject> all = new ArrayList<>();
     all.add(NetworkStateProjection.cluster(view.cluster(), encrypted));
-    view.nodes().forEach(each -> all.add(excerpts.of(each)));
-    view.networks().stream().filter(this::concerns).map(excerpts::of).forEach(all::add);
+    view.nodes().forEach(each -> all.add(projection.of(each)));
+    view.networks().stream().filter(this::concerns).map(projection::of).forEach(all::add);
     for (Service service : view.services()) {
       if (concerns(service, view)) {
-        all.add(excerpts.of(service));
+        all.add(projection.of(service));
         view.tasksOf(service.id()).stream()
             .filter(NetworkStatePublisher::hasAddress)
-            .map(excerpts::of)
+            .map(projection::of)
             .forEach(all::add);
       }
     }
@@ -95,16 +95,16 @@ public final class NetworkStatePublisher {
   }
 
   /** Tells what a commit has changed, if that is of importance to the worker. */
-  public void follow(Commit commit, NetworkStateProjection excerpts) {
+  public void follow(Commit commit, NetworkStateProjection projection) {
     if (!begun || isElsewhere(commit)) {
-      begin(commit.after(), excerpts);
+      begin(commit.after(), projection);
       return;
     }
     List<StoreObject> puts = new ArrayList<>();
     List<Id> deletes = new ArrayList<>();
     for (Change change : commit.changes()) {
-      StoreObject before = told(change.before(), commit.before(), excerpts);
-      StoreObject after = told(change.after(), commit.after(), excerpts);
+      StoreObject before = told(change.before(), commit.before(), projection);
+      StoreObject after = told(change.after(), commit.after(), projection);
       if (after != null && !after.equals(before)) {
         puts.add(after);
       } else if (after == null && before != null) {
@@ -153,7 +153,7 @@ public final class NetworkStatePublisher {
 
   /** What the worker knows of an object; null if nothing. */
   private @Nullable StoreObject told(
-      @Nullable StoreObject object, State state, NetworkStateProjection excerpts) {
+      @Nullable StoreObject object, State state, NetworkStateProjection projection) {
     if (object instanceof Cluster cluster) {
       return NetworkStateProjection.cluster(cluster, encrypted);
     }
@@ -162,7 +162,7 @@ public final class NetworkStatePublisher {
             || (object instanceof Network network && concerns(network))
             || (object instanceof Service service && concerns(service, state))
             || (object instanceof Task task && hasAddress(task) && concerns(task, state));
-    return known ? excerpts.of(Objects.requireNonNull(object)) : null;
+    return known ? projection.of(Objects.requireNonNull(object)) : null;
   }
 
   private boolean concerns(Network network) {

@@ -45,7 +45,7 @@ public final class AuthInterceptor implements ServerInterceptor {
   static final Context.Key<Versions> VERSIONS = Context.key("swarm4j-versions");
 
   /** Methods that take no certificate. */
-  static final Set<String> FOR_ANYBODY = Set.of(NodeProtocol.JOIN.getFullMethodName());
+  static final Set<String> UNAUTHENTICATED = Set.of(NodeProtocol.JOIN.getFullMethodName());
 
   private static final Set<String> FOR_MANAGERS =
       Set.of(
@@ -102,7 +102,7 @@ public final class AuthInterceptor implements ServerInterceptor {
     if (broken != null) {
       return refuse(call, broken);
     }
-    if (FOR_ANYBODY.contains(method)) {
+    if (UNAUTHENTICATED.contains(method)) {
       return next.startCall(call, headers);
     }
     NodeIdentity caller;

@@ -60,7 +60,7 @@ public record ManagerRpcService(
     ManagerGroup group,
     EarlyCalls early,
     ManagerAssembly assembly,
-    JoinService admissions,
+    JoinService joins,
     SessionCalls sessions,
     Discovery names,
     Supplier<AuditReport.Part> audit,
@@ -71,12 +71,12 @@ public record ManagerRpcService(
 
   @Override
   public CompletionStage<Admission> join(JoinRequest request) {
-    return admissions.join(request);
+    return joins.join(request);
   }
 
   @Override
   public CompletionStage<Certified> renew(RenewRequest request) {
-    return admissions.renew(AuthInterceptor.CALLER.get(), request.request().bytes());
+    return joins.renew(AuthInterceptor.CALLER.get(), request.request().bytes());
   }
 
   @Override
@@ -98,9 +98,9 @@ public record ManagerRpcService(
     try {
       sessions.requireOnly(caller, AuthInterceptor.INCARNATION.get());
       requireMoved(caller, request);
-    } catch (DuplicateNodeException twin) {
-      LOG.warn("manager at {} refused: {}", request.raft(), twin.getMessage());
-      throw twin;
+    } catch (DuplicateNodeException duplicate) {
+      LOG.warn("manager at {} refused: {}", request.raft(), duplicate.getMessage());
+      throw duplicate;
     }
     return manager
         .control()

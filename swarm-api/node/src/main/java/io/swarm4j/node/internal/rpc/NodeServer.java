@@ -86,7 +86,7 @@ public final class NodeServer implements AutoCloseable {
       InetSocketAddress address,
       SslContext tls,
       GrpcEventLoops loops,
-      AuthInterceptor callers,
+      AuthInterceptor authentication,
       Calls calls) {
     ServerServiceDefinition service =
         ServerServiceDefinition.builder("swarm4j.Node")
@@ -104,7 +104,7 @@ public final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.SESSION, calls.sessions())
             .addMethod(NodeProtocol.STREAMS, calls.streams())
             .build();
-    UnauthenticatedCallLimiter strangers = new UnauthenticatedCallLimiter(loops.group());
+    UnauthenticatedCallLimiter limiter = new UnauthenticatedCallLimiter(loops.group());
     Server server =
         NettyServerBuilder.forAddress(address)
             .sslContext(tls)
@@ -118,8 +118,8 @@ public final class NodeServer implements AutoCloseable {
             .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
             .maxInboundMessageSize(LARGEST_MESSAGE)
             .maxInboundMetadataSize(LARGEST_HEADERS)
-            .addStreamTracerFactory(strangers)
-            .addService(ServerInterceptors.intercept(service, strangers, callers))
+            .addStreamTracerFactory(limiter)
+            .addService(ServerInterceptors.intercept(service, limiter, authentication))
             .build();
     try {
       return new NodeServer(server.start());

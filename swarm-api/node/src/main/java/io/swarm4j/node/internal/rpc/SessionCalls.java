@@ -82,9 +82,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     String incarnation = orNone(headers.get(NodeProtocol.INCARNATION));
     try {
       requireOnly(node.node(), incarnation);
-    } catch (DuplicateNodeException twin) {
-      LOG.warn("session refused: {}", twin.getMessage());
-      call.close(Status.UNAVAILABLE.withDescription(twin.getMessage()), new Metadata());
+    } catch (DuplicateNodeException duplicate) {
+      LOG.warn("session refused: {}", duplicate.getMessage());
+      call.close(Status.UNAVAILABLE.withDescription(duplicate.getMessage()), new Metadata());
       return new ServerCall.Listener<>() {};
     }
     Call mine = new Call(call, node, incarnation);
@@ -128,11 +128,11 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
 
   /** Tells workers what a commit means for their data planes. On the manager's loop. */
   public void brief(Commit commit) {
-    NetworkStateProjection excerpts = new NetworkStateProjection();
+    NetworkStateProjection projection = new NetworkStateProjection();
     for (Call call : open.values()) {
-      NetworkStatePublisher briefing = call.briefing;
-      if (briefing != null) {
-        briefing.follow(commit, excerpts);
+      NetworkStatePublisher publisher = call.publisher;
+      if (publisher != null) {
+        publisher.follow(commit, projection);
       }
     }
   }
@@ -157,7 +157,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private volatile Instant lastHeard;
 
     /** What a worker's data plane is told; null while it is told nothing. Of the manager's loop. */
-    private @Nullable NetworkStatePublisher briefing;
+    private @Nullable NetworkStatePublisher publisher;
 
     Call(ServerCall<ToManager, FromManager> call, NodeIdentity node, String incarnation) {
       this.call = call;
@@ -190,7 +190,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     /** Begins to tell a worker what its data plane needs to know. On the manager's loop. */
     public void brief(View view) {
       NetworkStatePublisher begun = new NetworkStatePublisher(node.node(), this::say);
-      briefing = begun;
+      publisher = begun;
       begun.begin(view, new NetworkStateProjection());
     }
 

@@ -31,19 +31,19 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     this.timer = timer;
   }
 
-  private static boolean isForAnybody(String method) {
-    return AuthInterceptor.FOR_ANYBODY.contains(method);
+  private static boolean isUnauthenticated(String method) {
+    return AuthInterceptor.UNAUTHENTICATED.contains(method);
   }
 
   @Override
   public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
-    return isForAnybody(method) ? new Measure() : new ServerStreamTracer() {};
+    return isUnauthenticated(method) ? new Measure() : new ServerStreamTracer() {};
   }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-    if (!isForAnybody(call.getMethodDescriptor().getFullMethodName())) {
+    if (!isUnauthenticated(call.getMethodDescriptor().getFullMethodName())) {
       return next.startCall(call, headers);
     }
     if (unfinished.incrementAndGet() > MOST) {
