@@ -63,11 +63,6 @@ final class SimulatedLog implements Log {
     return replica != null;
   }
 
-  /** Whether its manager believes to lead, rightly or not. */
-  boolean isLeading() {
-    return leading;
-  }
-
   void gain(long newTerm) {
     leading = true;
     term = newTerm;

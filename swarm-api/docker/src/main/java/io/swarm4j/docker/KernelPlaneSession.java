@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkSpec;
@@ -91,19 +92,9 @@ final class KernelPlaneSession {
   }
 
   private void unfollow() {
-    closeQuietly(watch);
-    closeQuietly(names);
+    Closeables.quietly(watch);
+    Closeables.quietly(names);
     loop.close();
-  }
-
-  private static void closeQuietly(@Nullable AutoCloseable resource) {
-    try {
-      if (resource != null) {
-        resource.close();
-      }
-    } catch (Exception failure) {
-      LOG.warn("A part of a node's network did not end in good order", failure);
-    }
   }
 
   void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {

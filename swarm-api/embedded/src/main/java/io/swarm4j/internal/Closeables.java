@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,9 +25,12 @@ public final class Closeables implements AutoCloseable {
     }
   }
 
-  public static void quietly(AutoCloseable resource) {
+  /** Closes a resource, if there is one. */
+  public static void quietly(@Nullable AutoCloseable resource) {
     try {
-      resource.close();
+      if (resource != null) {
+        resource.close();
+      }
     } catch (Exception failed) {
       LOG.warn("{} could not be closed in good order", resource, failed);
     }

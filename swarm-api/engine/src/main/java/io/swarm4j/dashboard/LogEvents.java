@@ -5,7 +5,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.Json;
-import io.swarm4j.model.SwarmException;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Task;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogGap;
@@ -33,16 +33,8 @@ final class LogEvents implements LogReceiver {
         sink -> {
           AutoCloseable reading =
               swarm.tasks().logs(task.id().toString(), query, new LogEvents(sink));
-          sink.whenEnded(() -> close(reading));
+          sink.whenEnded(() -> Closeables.quietly(reading));
         });
-  }
-
-  private static void close(AutoCloseable reading) {
-    try {
-      reading.close();
-    } catch (Exception failed) {
-      throw new SwarmException("a reading of logs could not be ended", failed);
-    }
   }
 
   @Override

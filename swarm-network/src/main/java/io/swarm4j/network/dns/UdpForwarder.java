@@ -126,11 +126,6 @@ final class UdpForwarder implements AutoCloseable {
     send(new Pending(query, questionEnd, asker, upstreams.or(resolver), whenDone));
   }
 
-  /** How many queries wait for a reply. */
-  int underWay() {
-    return underWay;
-  }
-
   private void send(Pending pending) {
     while (pending.upstream < pending.servers.size()) {
       InetSocketAddress server = pending.servers.get(pending.upstream);

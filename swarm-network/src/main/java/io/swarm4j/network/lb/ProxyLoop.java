@@ -4,7 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
 import java.io.Closeable;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,8 +13,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One thread with one selector, and what the sessions on it share. Everything beyond {@code
@@ -39,7 +36,6 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
 
   private static final int LARGEST_DATAGRAM = 65_535;
   private static final long A_LOT_KEPT = 16L * 1024 * 1024;
-  private static final Logger log = LoggerFactory.getLogger(ProxyLoop.class);
 
   private final Transport transport;
   private final Counters counters;
@@ -120,7 +116,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
    */
   void closeLater(Closeable closeable) {
     if (isShuttingDown()) {
-      close(closeable);
+      Sockets.closeQuietly(closeable);
     } else {
       closing.add(closeable);
     }
@@ -228,16 +224,8 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   private static void closeAll(List<Closeable> closeables) {
     // One may lead to the closing of another, which is then the last of them.
     for (int i = 0; i < closeables.size(); i++) {
-      close(closeables.get(i));
+      Sockets.closeQuietly(closeables.get(i));
     }
     closeables.clear();
-  }
-
-  private static void close(Closeable closeable) {
-    try {
-      closeable.close();
-    } catch (IOException e) {
-      log.debug("Closing {} failed", closeable, e);
-    }
   }
 }

@@ -5,8 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -186,16 +184,6 @@ public final class Fields {
   @Nullable Duration nanos(String name) {
     Long value = maybeNumber(name);
     return value == null ? null : Duration.ofNanos(value);
-  }
-
-  /** A time, null if absent. */
-  @Nullable Instant time(String name) {
-    String value = text(name);
-    try {
-      return value == null ? null : Instant.parse(value);
-    } catch (DateTimeParseException malformed) {
-      throw Json.refuse(at(name), value, "a time such as 2026-01-31T12:00:00Z");
-    }
   }
 
   /** Texts, empty if absent. */

@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
@@ -40,15 +41,7 @@ final class ContainerExit implements ChangeFeed.Listener {
     View view = swarm.view();
     if (!look(view.task(last.id()))) {
       AutoCloseable watch = swarm.watch(view.revision(), this::concerns, this);
-      sink.whenEnded(() -> close(watch));
-    }
-  }
-
-  private static void close(AutoCloseable watch) {
-    try {
-      watch.close();
-    } catch (Exception failed) {
-      throw new IllegalStateException("a watch could not be ended", failed);
+      sink.whenEnded(() -> Closeables.quietly(watch));
     }
   }
 

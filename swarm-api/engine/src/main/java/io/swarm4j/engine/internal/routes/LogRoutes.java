@@ -8,6 +8,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.stream.LogQuery;
@@ -120,15 +121,7 @@ public final class LogRoutes {
         Map.of("Content-Type", format.frames() && named ? MULTIPLEXED : RAW),
         sink -> {
           AutoCloseable open = reading.apply(sink);
-          sink.whenEnded(() -> closeQuietly(open));
+          sink.whenEnded(() -> Closeables.quietly(open));
         });
-  }
-
-  private static void closeQuietly(AutoCloseable reading) {
-    try {
-      reading.close();
-    } catch (Exception failed) {
-      throw new IllegalStateException("a reading of logs could not be ended", failed);
-    }
   }
 }
