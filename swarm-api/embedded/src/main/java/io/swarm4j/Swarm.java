@@ -482,7 +482,7 @@ public final class Swarm implements AutoCloseable {
 
     /**
      * Where the state is kept, encrypted; by default only in memory. Several managers have a folder
-     * each, and replicate their log by Raft.
+     * each, and replicate their log by Raft. A directory that has files but no swarm is refused.
      */
     public Builder dataDirectory(Path directory) {
       dataDirectory = directory;

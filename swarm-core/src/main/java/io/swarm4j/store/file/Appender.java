@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
@@ -131,9 +132,11 @@ final class Appender {
     StorageException failure =
         new StorageException(
             String.format(
+                Locale.ROOT,
                 "The log in %s cannot be written (%s); it takes no more records until it is"
                     + " opened again",
-                directory, cause),
+                directory,
+                cause),
             cause);
     LOG.error("log failed: directory={}", directory, cause);
     List<Entry> lost = new ArrayList<>(batch);

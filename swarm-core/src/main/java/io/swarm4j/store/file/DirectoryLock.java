@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ public final class DirectoryLock implements Closeable {
     } catch (FileAlreadyExistsException inUse) {
       throw new StorageException(
           String.format(
+              Locale.ROOT,
               "%s is in use in this process already; close the swarm or node that uses it, or use"
                   + " another directory",
               directory),

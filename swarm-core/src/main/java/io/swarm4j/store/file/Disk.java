@@ -16,6 +16,9 @@ interface Disk {
   /** Keeps all others out until it is closed. */
   Closeable lock() throws IOException;
 
+  /** Brings what an earlier version has left into today's form; needs the lock. */
+  default void migrate() throws IOException {}
+
   /** Names of all files, sorted. */
   List<String> list() throws IOException;
 

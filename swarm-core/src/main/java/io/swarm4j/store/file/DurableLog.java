@@ -94,7 +94,9 @@ public final class DurableLog implements Log {
   public static boolean isIn(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
       List<String> names = files.map(file -> file.getFileName().toString()).toList();
-      return !FileNames.segments(names).isEmpty() || !FileNames.snapshots(names).isEmpty();
+      return !FileNames.segments(names).isEmpty()
+          || !FileNames.snapshots(names).isEmpty()
+          || LocalizedNames.areIn(directory);
     } catch (NoSuchFileException none) {
       return false;
     } catch (IOException failed) {
@@ -115,10 +117,20 @@ public final class DurableLog implements Log {
   /** Moves what {@link #isIn} finds, and the keys for it, into another directory. */
   public static void move(Path directory, Path target) {
     try (Stream<Path> files = Files.list(directory)) {
-      Files.createDirectories(target);
+      if (LocalizedNames.areIn(directory)) { // so it was never read, and nothing has its state
+        throw new CorruptDataException(
+            directory
+                + " holds two swarms, because versions up to 0.2.0 did not find the log of a single"
+                + " manager under a locale with digits of its own. Move its files (segment-*,"
+                + " snapshot-*, data-keys*) into another directory, where they open as a swarm of"
+                + " their own");
+      }
+      Disk moved = NioDisk.at(target);
       for (Path file : files.filter(DurableLog::isPartOfOne).toList()) {
         Files.move(file, target.resolve(file.getFileName()), StandardCopyOption.REPLACE_EXISTING);
       }
+      moved.sync();
+      NioDisk.at(directory).sync();
     } catch (IOException failed) {
       throw new StorageException(
           "The log in "
@@ -244,6 +256,14 @@ public final class DurableLog implements Log {
     return present;
   }
 
+  /** The keys for what is stored already: new ones would replace what is left of them. */
+  private synchronized Keys existingKeys() {
+    if (keys == null) {
+      keys = new Keys(KeyVault.open(directory, unlockKey));
+    }
+    return keys;
+  }
+
   /** Keeps the state that a log leads to. */
   private static final class LastState implements Replica {
     private View state = View.EMPTY;
@@ -305,14 +325,14 @@ public final class DurableLog implements Log {
 
     @Override
     public void snapshot(long index, long snapshotTerm, InputStream image) throws IOException {
-      state = keys().format.read(image);
+      state = existingKeys().format.read(image);
       lastTerm = snapshotTerm;
     }
 
     @Override
     public void record(long index, long entryTerm, ByteBuffer payload) {
       LogEntry entry =
-          codec.decode(LogEntry.class, ByteBuffer.wrap(keys().seal.open(payload, ENTRY)));
+          codec.decode(LogEntry.class, ByteBuffer.wrap(existingKeys().seal.open(payload, ENTRY)));
       if (entry.revision() != lastRevision() + 1) {
         throw new CorruptDataException(
             "The log in "

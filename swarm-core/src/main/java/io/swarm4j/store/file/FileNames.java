@@ -1,6 +1,7 @@
 package io.swarm4j.store.file;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -19,11 +20,11 @@ final class FileNames {
   private FileNames() {}
 
   static String segment(long firstIndex) {
-    return String.format("segment-%019d.log", firstIndex);
+    return String.format(Locale.ROOT, "segment-%019d.log", firstIndex);
   }
 
   static String snapshot(long index) {
-    return String.format("snapshot-%019d.snap", index);
+    return String.format(Locale.ROOT, "snapshot-%019d.snap", index);
   }
 
   /** The segments among some files, by the index of the first record. */
@@ -39,6 +40,16 @@ final class FileNames {
   /** Whether a file is one that was never finished. */
   static boolean isLeftOver(String name) {
     return LEFT_OVER.matcher(name).matches();
+  }
+
+  /** Whether a name begins and ends like that of a segment or snapshot, but is none. */
+  static boolean isUnknown(String name) {
+    return (name.startsWith("segment-")
+            && name.endsWith(".log")
+            && !SEGMENT.matcher(name).matches())
+        || (name.startsWith("snapshot-")
+            && name.endsWith(".snap")
+            && !SNAPSHOT.matcher(name).matches());
   }
 
   private static SortedMap<Long, String> byIndex(List<String> names, Pattern pattern) {

@@ -7,6 +7,7 @@ import io.swarm4j.store.seal.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadFactory;
@@ -151,8 +152,10 @@ public final class LogFile implements AutoCloseable {
     if (payload.length > Frame.MAX_LENGTH) {
       throw new SwarmException(
           String.format(
+              Locale.ROOT,
               "A record of %d bytes is too long: %d is possible",
-              payload.length, Frame.MAX_LENGTH));
+              payload.length,
+              Frame.MAX_LENGTH));
     }
     appender.append(term, payload, done);
   }
@@ -178,8 +181,11 @@ public final class LogFile implements AutoCloseable {
       if (index > writer.syncedIndex()) {
         throw new SwarmException(
             String.format(
+                Locale.ROOT,
                 "A snapshot of index %d is too early: the log in %s is on disk up to %d",
-                index, directory, writer.syncedIndex()));
+                index,
+                directory,
+                writer.syncedIndex()));
       }
       long before = snapshotIndex;
       write(index, term, state);

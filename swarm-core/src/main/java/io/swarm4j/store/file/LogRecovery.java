@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -41,7 +42,10 @@ final class LogRecovery {
    * @throws CorruptDataException if it is damaged and salvage was not asked for
    */
   LogWriter run() throws IOException {
+    disk.migrate();
+    disk.sync(); // a process can end after renaming a snapshot, whose predecessors are deleted now
     List<String> names = disk.list();
+    requireKnownNames(names);
     for (String name : names) {
       if (FileNames.isLeftOver(name)) {
         disk.delete(name);
@@ -52,6 +56,18 @@ final class LogRecovery {
     dropCoveredSegments();
     SegmentWriter active = readSegments();
     return new LogWriter(disk, options, segments, active, lastIndex, lastTerm);
+  }
+
+  /** A file that looks like a part of the log, but is not read, could hold the newest records. */
+  private void requireKnownNames(List<String> names) {
+    for (String name : names) {
+      if (FileNames.isUnknown(name)) {
+        throw new CorruptDataException(
+            disk.describe(name)
+                + " is named like a part of the log, but not as this version names them; give it"
+                + " its former name, or move it out of the directory");
+      }
+    }
   }
 
   /** What was found. */
@@ -150,8 +166,10 @@ final class LogRecovery {
     if (newest.nextIndex() <= snapshotIndex) {
       throw newest.damage(
           String.format(
+              Locale.ROOT,
               "it ends with record %d, though the snapshot was made after record %d",
-              newest.nextIndex() - 1, snapshotIndex));
+              newest.nextIndex() - 1,
+              snapshotIndex));
     }
     boolean torn = tail == SegmentReader.Tail.TORN;
     if (torn) {
@@ -202,19 +220,26 @@ final class LogRecovery {
     return before.damage(
         next < before.nextIndex()
             ? String.format(
+                Locale.ROOT,
                 "it ends with record %d, and the next segment begins with record %d",
-                before.nextIndex() - 1, next)
+                before.nextIndex() - 1,
+                next)
             : String.format(
+                Locale.ROOT,
                 "records %d to %d cannot be read, and records from %d on are in the next segment",
-                before.nextIndex(), next - 1, next));
+                before.nextIndex(),
+                next - 1,
+                next));
   }
 
   private CorruptDataException refused(DamageException damage) {
     return new CorruptDataException(
         String.format(
+            Locale.ROOT,
             "%s. Restore the directory from a backup, or open it with OpenOptions.salvage(true):"
                 + " that keeps the log up to record %d and moves damaged files aside",
-            damage.getMessage(), lastIndex),
+            damage.getMessage(),
+            lastIndex),
         damage);
   }
 

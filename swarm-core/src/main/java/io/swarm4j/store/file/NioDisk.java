@@ -1,5 +1,6 @@
 package io.swarm4j.store.file;
 
+import io.swarm4j.store.seal.SafeFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,12 +25,21 @@ final class NioDisk implements Disk {
   /** The directory, made for its owner only if it is not there: a log may hold secrets. */
   static NioDisk at(Path directory) throws IOException {
     if (!Files.isDirectory(directory)) {
-      if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Path existing = directory.toAbsolutePath();
+      while (!Files.exists(existing) && existing.getParent() != null) {
+        existing = existing.getParent();
+      }
+      if (isPosix(directory)) {
         Files.createDirectories(
             directory,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       } else {
         Files.createDirectories(directory);
+      }
+      for (Path parent = directory.toAbsolutePath().getParent();
+          parent != null && parent.startsWith(existing);
+          parent = parent.getParent()) {
+        SafeFile.syncDirectory(parent);
       }
     }
     return new NioDisk(directory.toRealPath());
@@ -38,6 +48,11 @@ final class NioDisk implements Disk {
   @Override
   public Closeable lock() throws IOException {
     return DirectoryLock.take(directory);
+  }
+
+  @Override
+  public void migrate() throws IOException {
+    LocalizedNames.migrate(directory, this);
   }
 
   @Override
@@ -83,15 +98,15 @@ final class NioDisk implements Disk {
 
   @Override
   public void sync() throws IOException {
-    FileChannel channel;
-    try {
-      channel = FileChannel.open(directory, StandardOpenOption.READ);
-    } catch (IOException noSuchThing) {
-      return; // some platforms can not open directories, and need no sync of them
+    if (isPosix(directory)) { // Windows cannot open directories, and needs no sync of them
+      try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+        channel.force(true);
+      }
     }
-    try (channel) {
-      channel.force(true);
-    }
+  }
+
+  private static boolean isPosix(Path path) {
+    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   @Override

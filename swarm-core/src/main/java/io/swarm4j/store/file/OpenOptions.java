@@ -1,6 +1,7 @@
 package io.swarm4j.store.file;
 
 import io.swarm4j.model.SwarmException;
+import java.util.Locale;
 
 /** How a {@link LogFile} is opened; immutable, each setter returns a copy. */
 public final class OpenOptions {
@@ -47,7 +48,11 @@ public final class OpenOptions {
     if (bytes < LEAST_SEGMENT_BYTES || bytes > MOST_SEGMENT_BYTES) {
       throw new SwarmException(
           String.format(
-              "segmentBytes is %d; use %d to %d", bytes, LEAST_SEGMENT_BYTES, MOST_SEGMENT_BYTES));
+              Locale.ROOT,
+              "segmentBytes is %d; use %d to %d",
+              bytes,
+              LEAST_SEGMENT_BYTES,
+              MOST_SEGMENT_BYTES));
     }
     return new OpenOptions(salvage, bytes, preallocatedBytes);
   }

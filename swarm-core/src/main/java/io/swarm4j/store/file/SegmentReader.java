@@ -2,6 +2,7 @@ package io.swarm4j.store.file;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,16 +137,22 @@ final class SegmentReader {
       if (frame.syncedIndex() >= next) {
         throw damage(
             String.format(
+                Locale.ROOT,
                 "record %d cannot be read, and was on disk when record %d at byte %d was written",
-                next, frame.index(), at));
+                next,
+                frame.index(),
+                at));
       }
       explained = explained || hasUnwrittenSector(from, at);
       if (!explained) {
         throw damage(
             String.format(
+                Locale.ROOT,
                 "record %d cannot be read, is no interrupted write either, and record %d follows"
                     + " at byte %d",
-                next, frame.index(), at));
+                next,
+                frame.index(),
+                at));
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.store.file;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,13 +24,17 @@ import io.swarm4j.store.View;
 import io.swarm4j.store.codec.RecordCodec;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.Seal;
+import io.swarm4j.store.seal.SealedState;
 import io.swarm4j.testing.Mounts;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,10 +47,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(30)
 class DurableLogTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+
+  private static final char ARABIC = '\u0660';
+  private static final char PERSIAN = '\u06f0';
 
   @TempDir private Path directory;
 
@@ -144,6 +154,102 @@ class DurableLogTest {
     for (int i = 0; i < count; i++) {
       copy.write(log, ServiceSpec.of(name + i, "image").withLabels(Map.of("padding", padding)));
     }
+  }
+
+  /** Gives the log's files the names that 0.2.0 gave them under a locale with this zero. */
+  private void localize(char zero) throws Exception {
+    for (String name : files()) {
+      if (name.matches("(segment|snapshot)-[0-9]+\\..*")) {
+        StringBuilder other = new StringBuilder();
+        name.chars().forEach(c -> other.append((char) (c >= '0' && c <= '9' ? zero + c - '0' : c)));
+        URI encoded = directory.toUri().resolve(URLEncoder.encode(other.toString(), UTF_8));
+        Path target = Path.of(URI.create("file://" + encoded.getRawPath()));
+        Files.move(directory.resolve(name), target, StandardCopyOption.REPLACE_EXISTING);
+      }
+    }
+  }
+
+  /** One start of 0.2.0 under such a locale, which does not see what is there. */
+  private void liveLocalized(char zero, String name, int services, boolean snapshot)
+      throws Exception {
+    OpenOptions options = OpenOptions.defaults();
+    Path hidden = Files.createDirectories(directory.resolve("hidden"));
+    try (Stream<Path> all = Files.list(directory)) {
+      for (Path file : all.filter(each -> each.toString().matches(".*\\.(log|snap)")).toList()) {
+        Files.move(file, hidden.resolve(file.getFileName()));
+      }
+    }
+    Copy copy = new Copy();
+    try (DurableLog log =
+        new DurableLog(directory, options, null, new RealTime(), Long.MAX_VALUE)) {
+      log.open(copy);
+      for (int i = 1; i <= services; i++) {
+        copy.write(log, name + i);
+      }
+    }
+    if (snapshot) {
+      Seal seal = new Seal(KeyVault.open(directory, null).ring(), Chance.secure());
+      try (LogFile file = LogFile.open(directory, options, Thread::new, new Replayed())) {
+        file.snapshot(services, copy.term, out -> new SealedState(seal).write(copy.state, out));
+      }
+    }
+    localize(zero);
+    try (Stream<Path> all = Files.list(hidden)) {
+      for (Path file : all.toList()) {
+        if (!Files.exists(directory.resolve(file.getFileName()))) {
+          Files.move(file, directory.resolve(file.getFileName()));
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(chars = {ARABIC, PERSIAN, '\u0966'})
+  void aLogWhoseNamesHaveOtherDigitsOpensWhole(char zero) throws Exception {
+    liveLocalized(zero, "s", 5, true);
+
+    assertThat(DurableLog.isIn(directory)).isTrue();
+    assertThat(names(DurableLog.read(directory, new RealTime()))).hasSize(5);
+    assertThat(files()).allMatch(name -> name.matches("\\p{ASCII}+")).doesNotContain("renaming");
+  }
+
+  @Test
+  void aSnapshotOfAnEarlierStartIsNotMixedIntoTheNewestLog() throws Exception {
+    liveLocalized(ARABIC, "earlier", 3, true);
+    liveLocalized(ARABIC, "newest", 5, false);
+
+    assertThat(names(DurableLog.read(directory, new RealTime())))
+        .hasSize(5)
+        .allMatch(name -> name.startsWith("newest"));
+    assertThat(files()).contains("snapshot-0000000000000000003.snap.superseded");
+  }
+
+  @ParameterizedTest
+  @ValueSource(chars = {'0', PERSIAN})
+  void theLogsOfTwoLocalesAreRefusedAndKept(char second) throws Exception {
+    liveLocalized(ARABIC, "first", 2, false);
+    liveLocalized(second, "second", 3, false);
+    List<String> before = files();
+
+    assertThatThrownBy(() -> open(new Copy()))
+        .isInstanceOf(CorruptDataException.class)
+        .hasMessageContainingAll("several swarms", "segment-" + ARABIC, "segment-" + second);
+    assertThatThrownBy(() -> DurableLog.move(directory, directory.resolve("aside")))
+        .hasMessageContaining("two swarms");
+    assertThat(files()).containsExactlyInAnyOrderElementsOf(before);
+  }
+
+  @Test
+  void aRenamingThatWasInterruptedIsFinished() throws Exception {
+    liveLocalized(ARABIC, "s", 4, true);
+    try (Stream<Path> all = Files.list(directory)) {
+      Path snapshot = all.filter(file -> file.toString().endsWith(".snap")).findAny().orElseThrow();
+      Files.move(snapshot, directory.resolve(FileNames.snapshot(4)));
+    }
+    Files.createFile(directory.resolve("renaming"));
+
+    assertThat(names(DurableLog.read(directory, new RealTime()))).hasSize(4);
+    assertThat(files()).doesNotContain("renaming");
   }
 
   @Test

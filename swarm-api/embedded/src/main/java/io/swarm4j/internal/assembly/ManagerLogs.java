@@ -56,6 +56,9 @@ final class ManagerLogs {
         replication != null
             ? replication.isIn(directory)
             : Files.isDirectory(directory.resolve(managers.get(0)));
+    if (!replicated && !DurableLog.isIn(directory)) {
+      DataDirectories.requireEmpty(directory, "log of a swarm", ManagerLogs::precedesALog);
+    }
     if (managers.size() == 1 && !replicated) {
       return List.of(new DurableLog(directory, OpenOptions.defaults(), null, options.time()));
     }
@@ -74,5 +77,16 @@ final class ManagerLogs {
       DurableLog.move(directory, directory.resolve("single" + SUPERSEDED));
     }
     return replication.of(directory, managers, options.time());
+  }
+
+  /**
+   * Whether an interrupted first start can leave a file. A single manager writes its first segment
+   * before its keys; each of several managers writes its keys first, in its own folder.
+   */
+  private static boolean precedesALog(Path file) {
+    String name = file.getFileName().toString();
+    return file.getNameCount() == 1
+        ? name.equals("runtime") || (name.startsWith("segment-") && name.endsWith(".tmp"))
+        : file.getNameCount() == 2 && (name.startsWith("data-keys") || name.equals("member.tmp"));
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.security.Certificates;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -52,6 +54,10 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String DRAINED = "drained";
   private static final String LOG = "raft";
   private static final String RUNTIME = "runtime";
+
+  /** What can be there before a node is a member, and afterwards. */
+  private static final Set<String> WITHOUT_STATE =
+      Set.of(RUNTIME, DRAINED, PLACES, PLACES + ".tmp", ROOTS + ".tmp", "node.conf");
 
   /** How the sealed form of a node's key is marked. */
   private static final Pattern SEALED =
@@ -287,6 +293,24 @@ public final class NodeDirectory implements AutoCloseable {
                 + ": if an init or a join was interrupted here, empty the directory and repeat it;"
                 + " if files were lost, restore them from a backup");
       }
+    }
+    DataDirectories.requireEmpty(path, STATE, file -> WITHOUT_STATE.contains(file.toString()));
+  }
+
+  /**
+   * Refuses a manager whose log is lost in part, or lost while no other manager can have a copy.
+   * For a manager that has found no group in its directory.
+   */
+  public void requireNoLostLog(boolean wasAlone) {
+    try (Stream<Path> files = Files.exists(log()) ? Files.list(log()) : Stream.empty()) {
+      if (wasAlone || files.anyMatch(Files::isDirectory)) {
+        throw new StorageException(
+            log()
+                + " is missing, or lacks the file member, although this node is a manager; restore"
+                + " it from a backup, or empty the data directory and let the node join anew");
+      }
+    } catch (IOException unreadable) {
+      throw damaged(log(), unreadable);
     }
   }
 

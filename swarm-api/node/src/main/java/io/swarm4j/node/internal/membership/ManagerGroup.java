@@ -99,6 +99,7 @@ public final class ManagerGroup {
       NodeSettings settings, OwnCredentials own, NodeDirectory directory, Memory memory) {
     Optional<UUID> group = RaftLog.groupIn(directory.log());
     if (group.isEmpty()) {
+      directory.requireNoLostLog(isAlone(own, memory, List.of()));
       return null;
     }
     KeyVault keys = KeyVault.open(directory.log(), directory.unlockKey());
