@@ -13,6 +13,7 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -56,8 +57,10 @@ final class Showcase {
     Swarm swarm = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> end(swarm), "examples-end"));
     out.printf(
+        Locale.ROOT,
         "swarm of %d nodes started in %d ms%n",
-        swarm.nodes().list().size(), (System.nanoTime() - start) / 1_000_000);
+        swarm.nodes().list().size(),
+        (System.nanoTime() - start) / 1_000_000);
     try (AutoCloseable progress = Screen.isTerminal() ? () -> {} : PlainProgress.of(swarm, out);
         Apis open = Apis.start(swarm, apis, bed, out)) {
       if (stack != null) {
@@ -116,6 +119,6 @@ final class Showcase {
     if (bed != null) {
       bed.close();
     }
-    out.printf("%nswarm ended in %d ms%n", (System.nanoTime() - start) / 1_000_000);
+    out.printf(Locale.ROOT, "%nswarm ended in %d ms%n", (System.nanoTime() - start) / 1_000_000);
   }
 }

@@ -64,7 +64,7 @@ final class Simulate implements Callable<Integer> {
     }
     if (list) {
       for (Scenario scenario : Scenarios.all()) {
-        System.out.printf("%-20s %s%n", scenario.name(), scenario.description());
+        System.out.printf(Locale.ROOT, "%-20s %s%n", scenario.name(), scenario.description());
       }
       return 0;
     }
@@ -108,7 +108,8 @@ final class Simulate implements Callable<Integer> {
         Outcome outcome = outcomes.get(i).get();
         outcomes.set(i, null);
         if (hashes) {
-          System.out.printf("%s %d %s%n", job.scenario.name(), job.seed, outcome.hash());
+          System.out.printf(
+              Locale.ROOT, "%s %d %s%n", job.scenario.name(), job.seed, outcome.hash());
         }
         if (outcome.violation() != null) {
           broken.add(job);

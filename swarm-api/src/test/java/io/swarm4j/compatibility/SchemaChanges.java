@@ -5,6 +5,7 @@ import io.swarm4j.compatibility.Schema.Shape;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -96,9 +97,13 @@ final class SchemaChanges {
       if (young == null || !(renamed || young.name().equals(old.name()))) {
         breaks.add(
             String.format(
+                Locale.ROOT,
                 "%s: component %d was \"%s\", is %s; older versions know components by their place:"
                     + " keep those that there were, and put new ones at the end",
-                name, i + 1, old, young == null ? "gone" : "\"" + young + "\""));
+                name,
+                i + 1,
+                old,
+                young == null ? "gone" : "\"" + young + "\""));
         return; // all that follow have moved, too
       }
       if (!isSame(old.type(), young.type())) {
@@ -129,10 +134,13 @@ final class SchemaChanges {
       if (added.since() <= level) {
         breaks.add(
             String.format(
+                Locale.ROOT,
                 "%s.%s: is new, and a manager of an older version stops when it reads it; mark it"
                     + " with @SinceLevel(%d), or say the same by a component at the end of a"
                     + " record",
-                name, added.name(), level + 1));
+                name,
+                added.name(),
+                level + 1));
       }
     }
   }

@@ -1,5 +1,7 @@
 package io.swarm4j.store;
 
+import java.util.Locale;
+
 /** Stored data is whole, and of a version that only a newer release reads. */
 public final class NewerDataException extends CorruptDataException {
   private static final long serialVersionUID = 1L;
@@ -21,8 +23,11 @@ public final class NewerDataException extends CorruptDataException {
   public static NewerDataException format(String file, int found, int known) {
     return new NewerDataException(
         String.format(
+            Locale.ROOT,
             "%s has format version %d, and this release reads version %d: use a newer release",
-            file, found, known));
+            file,
+            found,
+            known));
   }
 
   /** The same with the file or directory that holds the data. */

@@ -1,5 +1,6 @@
 package io.swarm4j.stream;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.LogLine;
@@ -114,7 +115,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
   private void write(TaskId task, String... texts) {
     List<LogLine> written = new ArrayList<>();
     for (String text : texts) {
-      written.add(new LogLine(time.now(), LogSink.Stream.STDOUT, text.getBytes()));
+      written.add(new LogLine(time.now(), LogSink.Stream.STDOUT, text.getBytes(UTF_8)));
     }
     opened.get(task).out().accept(new FromTask.Lines(written));
     time.settle();
@@ -205,7 +206,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
     TaskId task = task(1);
     read(LogQuery.FOLLOW);
     write(task, "one");
-    LogLine one = new LogLine(time.now(), LogSink.Stream.STDOUT, "one".getBytes());
+    LogLine one = new LogLine(time.now(), LogSink.Stream.STDOUT, "one".getBytes(UTF_8));
     say(task, lost());
     Opened first = opened.get(task);
     time.advance(Duration.ofSeconds(1));

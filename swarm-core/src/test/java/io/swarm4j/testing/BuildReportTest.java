@@ -1,5 +1,6 @@
 package io.swarm4j.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -21,8 +22,8 @@ class BuildReportTest {
 
   private String report() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    BuildReport.of(root, "target").print(new PrintStream(bytes, true));
-    return bytes.toString().replace("\r\n", "\n");
+    BuildReport.of(root, "target").print(new PrintStream(bytes, true, UTF_8));
+    return bytes.toString(UTF_8).replace("\r\n", "\n");
   }
 
   @Test

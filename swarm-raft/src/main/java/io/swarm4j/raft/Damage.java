@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.store.CorruptDataException;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.apache.ratis.io.CorruptedFileException;
 import org.apache.ratis.protocol.exceptions.ChecksumException;
 import org.jspecify.annotations.Nullable;
@@ -14,9 +15,11 @@ final class Damage {
   static CorruptDataException of(Path file, Throwable found) {
     return new CorruptDataException(
         String.format(
+            Locale.ROOT,
             "%s is damaged: %s. Move the manager's data directory aside and let it join again, or"
                 + " restore a backup",
-            file, found.getMessage()),
+            file,
+            found.getMessage()),
         found);
   }
 

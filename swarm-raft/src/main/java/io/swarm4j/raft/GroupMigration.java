@@ -17,6 +17,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -89,6 +90,7 @@ final class GroupMigration {
     if (all - missing.size() < quorum) {
       throw new ConflictException(
           String.format(
+              Locale.ROOT,
               "%s has the data of %d of the swarm's %d managers, and %d are needed to know what was"
                   + " confirmed last: %s missing. Bring back their folders; if they are lost for"
                   + " good, RaftRecovery.forceNewGroup lets %s continue alone with what it has",

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -123,9 +124,14 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     if (!present.id.equals(id) || !present.group.equals(group)) {
       throw new ConflictException(
           String.format(
+              Locale.ROOT,
               "%s holds the log of manager %s in group %s, not of manager %s in group %s; use"
                   + " another directory",
-              directory, present.id, present.group, id, group));
+              directory,
+              present.id,
+              present.group,
+              id,
+              group));
     }
     if (present.featureLevel > FeatureLevel.LATEST) {
       UnknownLevelException newer = new UnknownLevelException(present.featureLevel);

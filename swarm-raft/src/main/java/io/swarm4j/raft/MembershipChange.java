@@ -4,6 +4,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A change of one member, checked against what it would leave.
@@ -49,9 +50,14 @@ record MembershipChange(List<String> members, String member) {
     if (reachable < quorum) {
       throw new ConflictException(
           String.format(
+              Locale.ROOT,
               "without manager %s, %d of %d managers would be reachable, and %d are needed for a"
                   + " quorum; bring back %s first, or remove that one instead",
-              member, reachable, left.size(), quorum, String.join(" or ", lost)));
+              member,
+              reachable,
+              left.size(),
+              quorum,
+              String.join(" or ", lost)));
     }
     return new MembershipChange(ids(left), member);
   }

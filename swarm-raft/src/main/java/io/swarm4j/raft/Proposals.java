@@ -6,6 +6,7 @@ import io.swarm4j.store.seal.Seal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -111,9 +112,12 @@ final class Proposals {
   private CompletionStage<@Nullable Void> refuse(LogEntry entry, int length) {
     String why =
         String.format(
+            Locale.ROOT,
             "a change of %d objects makes an entry of %d bytes, and the log takes %d at most; make"
                 + " it in several steps",
-            entry.size(), length, LONGEST);
+            entry.size(),
+            length,
+            LONGEST);
     end(why, null);
     onFailure.run();
     return CompletableFuture.failedFuture(new UnavailableException(why));

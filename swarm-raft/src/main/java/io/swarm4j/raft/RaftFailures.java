@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import java.util.Locale;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
@@ -41,8 +42,11 @@ final class RaftFailures {
     }
     return new UnavailableException(
         String.format(
+            Locale.ROOT,
             "manager %s could not start on %s: %s",
-            options.id(), options.directory(), rootOf(failed).getMessage()),
+            options.id(),
+            options.directory(),
+            rootOf(failed).getMessage()),
         failed);
   }
 

@@ -24,6 +24,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /** What helps when a majority of the managers is lost, or all of them. Managers must not run. */
@@ -143,9 +144,11 @@ public final class RaftRecovery {
     } catch (CorruptDataException damage) {
       throw new CorruptDataException(
           String.format(
+              Locale.ROOT,
               "backup %s cannot be restored (%s): give the key that was printed with it, or take"
                   + " another backup",
-              file, damage.getMessage()),
+              file,
+              damage.getMessage()),
           damage);
     } catch (IOException failed) {
       throw new UnavailableException(

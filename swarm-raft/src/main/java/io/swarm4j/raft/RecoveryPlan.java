@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /**
@@ -31,6 +32,7 @@ public record RecoveryPlan(
   /** For an operator to read before it is carried out. */
   public String describe() {
     return String.format(
+        Locale.ROOT,
         "manager %s would go on alone with revision %d (entry %d of leadership %d): %d nodes, %d"
             + " services, %d tasks, %d secrets, %d configs, %d networks.%nManagers given up: %s.%n"
             + "Lost: every change after revision %d that only they have confirmed.",

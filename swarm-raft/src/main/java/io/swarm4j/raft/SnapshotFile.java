@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.Locale;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 
@@ -46,9 +47,11 @@ final class SnapshotFile {
     } catch (CorruptDataException damage) {
       throw new CorruptDataException(
           String.format(
+              Locale.ROOT,
               "snapshot %s is %s. Move the manager's data directory aside and let it join again, or"
                   + " restore a backup",
-              file, damage.getMessage()),
+              file,
+              damage.getMessage()),
           damage);
     }
   }

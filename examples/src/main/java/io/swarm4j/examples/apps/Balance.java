@@ -4,6 +4,7 @@ import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 
 /**
  * The tier in front: reports balances of customers, whom it asks another service about. {@code GET
@@ -29,10 +30,14 @@ final class Balance implements JvmImage {
         return Reply.text(502, url + " answered " + customer.status() + ": " + customer.body());
       }
       return Reply.json(
-          """
+          String.format(
+              Locale.ROOT,
+              """
           {"balance":%d,"customer":%s,"servedBy":"%s"}\
-          """
-              .formatted(id.hashCode() % 1000, customer.body().strip(), task.name()));
+          """,
+              id.hashCode() % 1000,
+              customer.body().strip(),
+              task.name()));
     } catch (IOException failure) {
       task.err().println(url + ": " + failure);
       return Reply.text(502, "connection failure: " + url + ": " + failure.getMessage());

@@ -2,6 +2,7 @@ package io.swarm4j.examples.apps;
 
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
+import java.util.Locale;
 
 /** The tier behind: knows customers. {@code GET /customer/1}. */
 final class Customer implements JvmImage {
@@ -19,9 +20,13 @@ final class Customer implements JvmImage {
       return Reply.text(400, "customer '" + id + "': a number of at most 9 digits is wanted");
     }
     return Reply.json(
-        """
+        String.format(
+            Locale.ROOT,
+            """
         {"id":%s,"name":"%s","servedBy":"%s"}\
-        """
-            .formatted(id, NAMES[Integer.parseInt(id) % NAMES.length], task.name()));
+        """,
+            id,
+            NAMES[Integer.parseInt(id) % NAMES.length],
+            task.name()));
   }
 }

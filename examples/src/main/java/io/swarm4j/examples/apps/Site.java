@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Phaser;
@@ -139,27 +140,29 @@ final class Site {
   private static void send(Reply reply, boolean keepAlive, Socket socket) throws IOException {
     byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
     String head =
-        "HTTP/1.1 %d %s\nContent-Type: %s; charset=utf-8\nContent-Length: %d\nConnection: %s\n\n"
-            .formatted(
-                reply.status(),
-                reply.isOk() ? "OK" : "Failed",
-                reply.type(),
-                body.length,
-                keepAlive ? "keep-alive" : "close");
+        String.format(
+            Locale.ROOT,
+            "HTTP/1.1 %d %s\nContent-Type: %s; charset=utf-8\nContent-Length: %d\nConnection: %s\n\n",
+            reply.status(),
+            reply.isOk() ? "OK" : "Failed",
+            reply.type(),
+            body.length,
+            keepAlive ? "keep-alive" : "close");
     HttpText.write(socket.getOutputStream(), head, body);
   }
 
   private Reply inspect(AppRequest request) {
     return Reply.json(
-        """
+        String.format(
+            Locale.ROOT,
+            """
         {"host":"%s","task":"%s","id":"%s","local":"%s","remote":"%s"}\
-        """
-            .formatted(
-                task.hostname(),
-                task.name(),
-                task.id(),
-                text(request.local()),
-                text(request.remote())));
+        """,
+            task.hostname(),
+            task.name(),
+            task.id(),
+            text(request.local()),
+            text(request.remote())));
   }
 
   private static String text(java.net.SocketAddress address) {

@@ -57,7 +57,11 @@ final class CommitBench {
     boolean latency = window == 1;
     return new Measurement(
         String.format(
-            "commit: %s, window %d, %d B", latency ? "median latency" : "updates/s", window, size),
+            Locale.ROOT,
+            "commit: %s, window %d, %d B",
+            latency ? "median latency" : "updates/s",
+            window,
+            size),
         "of etcd's",
         ratios,
         !latency,

@@ -3,6 +3,7 @@ package io.swarm4j.examples.bench;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +63,8 @@ final class FailoverBench {
     double[] sorted = seconds.clone();
     Arrays.sort(sorted);
     String load =
-        String.format("%,d writes", writers.stream().mapToLong(CountingWriter::writes).sum());
+        String.format(
+            Locale.ROOT, "%,d writes", writers.stream().mapToLong(CountingWriter::writes).sum());
     return List.of(
         new Measurement("failover: kill to next write", "s", seconds, false, 0.1, load),
         new Measurement(
@@ -136,6 +138,7 @@ final class FailoverBench {
     open.set(kill);
     double seconds = kill.recovered.orTimeout(60, TimeUnit.SECONDS).join();
     System.err.printf(
+        Locale.ROOT,
         "%s killed, next write after %.2f s; so far %d writes confirmed, %d lost, %d applied"
             + " twice%n",
         leader.name(),

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
@@ -278,7 +279,7 @@ final class KernelBench implements AutoCloseable {
   }
 
   private void task(String name, String host, Ip address) {
-    String link = String.format("02:42:0a:00:09:%02x", address.lo() & 0xff);
+    String link = String.format(Locale.ROOT, "02:42:0a:00:09:%02x", address.lo() & 0xff);
     in(
         host,
         "ip",
@@ -304,13 +305,15 @@ final class KernelBench implements AutoCloseable {
       Path config = home.resolve("nginx.conf");
       Files.writeString(
           config,
-          """
+          String.format(
+              Locale.ROOT,
+              """
           daemon off; master_process off; pid %1$s/pid; error_log /dev/null;
           events { worker_connections 4096; }
           http { access_log off; keepalive_requests 100000000;
             server { listen 80; root %1$s; } }
-          """
-              .formatted(home));
+          """,
+              home));
       start(name, "/usr/sbin/nginx", "-c", config.toString());
       await(home.resolve("pid")); // which it writes once it listens
     } catch (IOException e) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -166,10 +167,13 @@ final class LbBench {
     Files.writeString(
         config,
         load
-            + "daemon off; master_process off; pid %s/%s.pid; error_log /dev/null;\n"
-                .formatted(directory, name)
+            + String.format(
+                Locale.ROOT,
+                "daemon off; master_process off; pid %s/%s.pid; error_log /dev/null;\n",
+                directory,
+                name)
             + "events { worker_connections 16384; }\n"
-            + format.formatted(values));
+            + String.format(Locale.ROOT, format, values));
     return start(ComparedProcess.start(NGINX, "-c", config.toString()));
   }
 
@@ -177,7 +181,9 @@ final class LbBench {
     Path config = directory.resolve("haproxy.cfg");
     Files.writeString(
         config,
-        """
+        String.format(
+            Locale.ROOT,
+            """
         global
           nbthread 1
           maxconn %d
@@ -189,8 +195,10 @@ final class LbBench {
         listen web
           bind 127.0.0.1:%d backlog 4096
           server a 127.0.0.1:%d
-        """
-            .formatted(idle + 4 * CONNECTIONS, port, SERVER_PORT));
+        """,
+            idle + 4 * CONNECTIONS,
+            port,
+            SERVER_PORT));
     return start(ComparedProcess.start(HAPROXY, "-db", "-f", config.toString()));
   }
 

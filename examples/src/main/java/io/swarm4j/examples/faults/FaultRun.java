@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
@@ -151,8 +152,11 @@ final class FaultRun implements AutoCloseable {
     }
     log.accept(
         String.format(
+            Locale.ROOT,
             "%s for %.1f s, all well after %.1f s",
-            kind.name, millis / 1000.0, (System.nanoTime() - begin) / 1e9));
+            kind.name,
+            millis / 1000.0,
+            (System.nanoTime() - begin) / 1e9));
   }
 
   private void awaitWrite(int number, String write, String after) throws InterruptedException {

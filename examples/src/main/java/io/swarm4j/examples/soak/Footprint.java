@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -80,7 +81,11 @@ record Footprint(long heap, int threads, long descriptors, long disk) {
   @Override
   public String toString() {
     return String.format(
+        Locale.ROOT,
         "heap %.1f MB, %d threads, %d descriptors, disk %.1f MB",
-        (double) heap / MEGABYTE, threads, descriptors, (double) disk / MEGABYTE);
+        (double) heap / MEGABYTE,
+        threads,
+        descriptors,
+        (double) disk / MEGABYTE);
   }
 }

@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Clients that call a service until closed, and count how that ends. Thread-safe. */
@@ -69,8 +70,12 @@ final class Requests implements AutoCloseable {
 
   synchronized String report() {
     return String.format(
+        Locale.ROOT,
         "%,d requests answered, %d cut off with a lost node, %d failed%s",
-        answered, cutOff, failures.size(), failures.isEmpty() ? "" : ", first: " + failures.get(0));
+        answered,
+        cutOff,
+        failures.size(),
+        failures.isEmpty() ? "" : ", first: " + failures.get(0));
   }
 
   @Override

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -106,8 +107,11 @@ final class SoakRun implements AutoCloseable {
         int failed = requests.failed() - before;
         log.accept(
             String.format(
+                Locale.ROOT,
                 "%s: %s after %.1f s",
-                done, failed == 0 ? "all well" : failed + " requests failed", seconds(start)));
+                done,
+                failed == 0 ? "all well" : failed + " requests failed",
+                seconds(start)));
       }
       if (first == null && System.nanoTime() - begin >= time.toNanos() / 5) {
         first = Footprint.of(directory);

@@ -3,6 +3,7 @@ package io.swarm4j.examples.soak;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -77,7 +78,7 @@ final class Writes implements AutoCloseable {
 
   synchronized String report() {
     return String.format(
-        "%,d writes confirmed, %d of unknown fate, %d lost", written, unknown, lost);
+        Locale.ROOT, "%,d writes confirmed, %d of unknown fate, %d lost", written, unknown, lost);
   }
 
   @Override

@@ -81,21 +81,23 @@ public final class PlainProgress implements Consumer<SwarmEvent> {
     View view = swarm.view();
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     String remark = Relocation.remark(view, task);
-    return "%s %s%s: %s%s"
-        .formatted(
-            view.nameOf(task),
-            task.id().toString().substring(0, 8),
-            node == null ? "" : " on " + node.hostname(),
-            task.state().text(),
-            remark.isEmpty() ? "" : ", " + Reasons.brief(remark));
+    return String.format(
+        Locale.ROOT,
+        "%s %s%s: %s%s",
+        view.nameOf(task),
+        task.id().toString().substring(0, 8),
+        node == null ? "" : " on " + node.hostname(),
+        task.state().text(),
+        remark.isEmpty() ? "" : ", " + Reasons.brief(remark));
   }
 
   private static String text(Node node) {
-    return "node %s: %s, %s"
-        .formatted(
-            node.hostname(),
-            node.status().state().name().toLowerCase(Locale.ROOT),
-            node.spec().availability().name().toLowerCase(Locale.ROOT));
+    return String.format(
+        Locale.ROOT,
+        "node %s: %s, %s",
+        node.hostname(),
+        node.status().state().name().toLowerCase(Locale.ROOT),
+        node.spec().availability().name().toLowerCase(Locale.ROOT));
   }
 
   private void print(String text) {

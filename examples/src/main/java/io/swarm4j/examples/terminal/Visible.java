@@ -1,5 +1,7 @@
 package io.swarm4j.examples.terminal;
 
+import java.util.Locale;
+
 /** Text of users for a terminal, which would obey control characters in it. */
 public final class Visible {
   private Visible() {}
@@ -14,7 +16,7 @@ public final class Visible {
         .forEach(
             each -> {
               if (isObeyed(each)) {
-                shown.append(String.format("\\u%04x", each));
+                shown.append(String.format(Locale.ROOT, "\\u%04x", each));
               } else {
                 shown.append((char) each);
               }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 
@@ -41,7 +42,12 @@ final class ContainerMounts {
 
   private static TaskFailure tooOld(Mount mount, String option, int release) {
     return failed(
-        "mount %s: %s needs Docker Engine %d or newer".formatted(mount.target(), option, release));
+        String.format(
+            Locale.ROOT,
+            "mount %s: %s needs Docker Engine %d or newer",
+            mount.target(),
+            option,
+            release));
   }
 
   /** The spec's mounts, then the files. */

@@ -10,6 +10,7 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.UnavailableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,8 +41,12 @@ final class EngineDescription {
     JsonNode info = answer.json();
     if (answer.status() != 200) {
       throw new UnavailableException(
-          "the engine at %s does not describe itself (status %d): %s"
-              .formatted(engine.address(), answer.status(), info.path("message").asText("")));
+          String.format(
+              Locale.ROOT,
+              "the engine at %s does not describe itself (status %d): %s",
+              engine.address(),
+              answer.status(),
+              info.path("message").asText("")));
     }
     return new NodeDescription(
         info.path("Name").asText(""),

@@ -6,6 +6,7 @@ import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.SecretReference;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +67,16 @@ final class GrantReader {
   private static String hint(Value item, String kind, String source) {
     String stack = item.reading().options().stackName();
     return String.format(
+        Locale.ROOT,
         "add '%ss: {%s: {file: ...}}' for one that belongs to the stack and is then called %s, or"
             + " '%ss: {%s: {external: true}}' for one that exists as %s; the stack's name is put"
             + " before names that are not external",
-        kind, source, stack + "_" + source, kind, source, source);
+        kind,
+        source,
+        stack + "_" + source,
+        kind,
+        source,
+        source);
   }
 
   private static @Nullable FileTarget file(Value item, String source) {
@@ -106,8 +113,11 @@ final class GrantReader {
           if (text.matches(DECIMAL_THAT_LOOKS_OCTAL)) {
             value.warn(
                 String.format(
+                    Locale.ROOT,
                     "%s is decimal, that is %04o in octal; write 0%s if you mean the permissions",
-                    text, mode, text));
+                    text,
+                    mode,
+                    text));
           }
           return mode;
         });

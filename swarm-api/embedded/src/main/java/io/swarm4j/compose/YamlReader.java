@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -89,7 +90,9 @@ final class YamlReader {
           at(file, text, malformed.getPosition()),
           Code.INVALID,
           String.format(
-              "malformed YAML: the character U+%04X is not allowed", malformed.getCodePoint()));
+              Locale.ROOT,
+              "malformed YAML: the character U+%04X is not allowed",
+              malformed.getCodePoint()));
     } catch (YamlEngineException malformed) {
       Mark mark = reader == null ? new Mark(file, 1, 1) : reader.last;
       throw refuse(mark, Code.INVALID, "malformed YAML: " + malformed.getMessage());

@@ -9,6 +9,7 @@ import io.swarm4j.model.InvalidSpecException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -184,7 +185,8 @@ class YamlReaderTest {
     StringBuilder bomb = new StringBuilder("x-0: &a0 [x, x, x, x, x, x, x, x, x, x]\n");
     for (int i = 1; i < 12; i++) {
       String alias = "*a" + (i - 1);
-      bomb.append("x-%d: &a%d [%s]\n".formatted(i, i, (alias + ", ").repeat(9) + alias));
+      bomb.append(
+          String.format(Locale.ROOT, "x-%d: &a%d [%s]\n", i, i, (alias + ", ").repeat(9) + alias));
     }
 
     assertThat(faults(bomb + "services: {web: {image: i}}\n"))
@@ -198,7 +200,7 @@ class YamlReaderTest {
     String ports = "x: &p {image: i, expose: ['1-65535'], ports: ['1-65535']}\n";
     StringBuilder bomb = new StringBuilder("x-" + ports + "services:\n");
     for (int i = 0; i < 1000; i++) {
-      bomb.append("  s%d: *p\n".formatted(i));
+      bomb.append(String.format(Locale.ROOT, "  s%d: *p\n", i));
     }
 
     assertThat(faults(bomb.toString()))
@@ -222,7 +224,7 @@ class YamlReaderTest {
   void reportsAreBounded() {
     StringBuilder many = new StringBuilder("services:\n");
     for (int i = 0; i < 1000; i++) {
-      many.append("  s%d: {}\n".formatted(i));
+      many.append(String.format(Locale.ROOT, "  s%d: {}\n", i));
     }
 
     assertThat(faults(many.toString())).hasSize(100);

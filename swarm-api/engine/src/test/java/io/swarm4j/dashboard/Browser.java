@@ -1,5 +1,7 @@
 package io.swarm4j.dashboard;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -74,7 +76,8 @@ final class Browser implements AutoCloseable {
       for (int i = 0; i < MOST_STARTS; i++) {
         Process driver =
             new ProcessBuilder("chromedriver", "--port=0").redirectErrorStream(true).start();
-        BufferedReader lines = new BufferedReader(new InputStreamReader(driver.getInputStream()));
+        BufferedReader lines =
+            new BufferedReader(new InputStreamReader(driver.getInputStream(), UTF_8));
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
           said.add(line);
           if (line.contains("started successfully on port ")) {

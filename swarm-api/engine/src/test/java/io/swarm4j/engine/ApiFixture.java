@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /** A small swarm without network, and the API of its manager on a loopback port. */
@@ -78,13 +79,18 @@ final class ApiFixture implements AutoCloseable {
 
   /** A service in the form in which the docker CLI creates it. */
   static String service(String name, int replicas, String containerMore, String more) {
-    return """
+    return String.format(
+        Locale.ROOT,
+        """
         {"Name":"%s","Labels":{},"TaskTemplate":{"ContainerSpec":{"Image":"app:latest",
         "Init":false,"DNSConfig":{}%s},"Resources":{"Limits":{},"Reservations":{}},
         "Placement":{},"ForceUpdate":0},"Mode":{"Replicated":{"Replicas":%d}},
         "EndpointSpec":{"Mode":"vip"}%s}
-        """
-        .formatted(name, containerMore, replicas, more);
+        """,
+        name,
+        containerMore,
+        replicas,
+        more);
   }
 
   @Override

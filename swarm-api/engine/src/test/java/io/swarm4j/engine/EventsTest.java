@@ -19,6 +19,7 @@ import java.net.URLEncoder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -122,7 +123,11 @@ class EventsTest {
       var now = fixture.swarm.time().now();
       var answer =
           fixture.get(
-              "/events?since=1&until=%d.%09d".formatted(now.getEpochSecond(), now.getNano()));
+              String.format(
+                  Locale.ROOT,
+                  "/events?since=1&until=%d.%09d",
+                  now.getEpochSecond(),
+                  now.getNano()));
       text = new String(answer.raw().body(), UTF_8);
     }
     assertThat(text).contains("\"Action\":\"create\"");

@@ -17,6 +17,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -207,7 +208,7 @@ class SwarmEntryTest {
     String told = "";
     while (!told.contains("c1")) { // the watch runs behind the store
       var now = node.time().now();
-      String time = now.getEpochSecond() + "." + "%09d".formatted(now.getNano());
+      String time = now.getEpochSecond() + "." + String.format(Locale.ROOT, "%09d", now.getNano());
       told = new String(requests.get("/events?since=1&until=" + time).raw().body(), UTF_8);
     }
     assertThat(told).contains("\"Action\":\"create\"");

@@ -9,6 +9,7 @@ import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -96,9 +97,12 @@ final class MonitorOptions {
     TlsOptions tls = tls();
     MonitorApi api = MonitorApi.start(seat, address, tls, metrics);
     String root =
-        "%s://%s:%d/"
-            .formatted(
-                tls == null ? "http" : "https", address.getHostString(), api.address().getPort());
+        String.format(
+            Locale.ROOT,
+            "%s://%s:%d/",
+            tls == null ? "http" : "https",
+            address.getHostString(),
+            api.address().getPort());
     out.println("live page: " + root + "dashboard/");
     out.println("metrics: " + root + "metrics");
     return api;

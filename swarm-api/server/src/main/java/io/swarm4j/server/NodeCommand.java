@@ -263,7 +263,11 @@ public class NodeCommand implements Callable<Integer> {
   private void announce(SwarmNode node) {
     NodeRole is = node.identity().orElseThrow().role();
     out.printf(
-        "node %s (%s) is a %s%n", node.hostname(), node.id(), is.name().toLowerCase(Locale.ROOT));
+        Locale.ROOT,
+        "node %s (%s) is a %s%n",
+        node.hostname(),
+        node.id(),
+        is.name().toLowerCase(Locale.ROOT));
   }
 
   private void tellHowOthersJoin(SwarmNode node) {
@@ -273,6 +277,7 @@ public class NodeCommand implements Callable<Integer> {
     }
     for (NodeRole each : List.of(NodeRole.WORKER, NodeRole.MANAGER)) {
       out.printf(
+          Locale.ROOT,
           "to add a %s:  %s --join %s %s --data DIR%n",
           each.name().toLowerCase(Locale.ROOT),
           Objects.requireNonNull(spec).qualifiedName(),

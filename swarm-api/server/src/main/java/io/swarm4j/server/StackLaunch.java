@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
@@ -40,7 +41,8 @@ public record StackLaunch(
         .lines()
         .forEach(line -> out.println(wording.apply(line).replace(stack.name() + "_", "")));
     if (outcome.isConverged()) {
-      out.printf("all services run, %d ms later%n", (System.nanoTime() - start) / 1_000_000);
+      out.printf(
+          Locale.ROOT, "all services run, %d ms later%n", (System.nanoTime() - start) / 1_000_000);
     }
     return outcome;
   }
@@ -66,7 +68,8 @@ public record StackLaunch(
                 problems.stream()
                     .anyMatch(
                         p -> p.address().equals(new InetSocketAddress(host, port.published()))));
-        out.printf("%s is open on port %d of %s%n", service.name(), port.published(), hosts);
+        out.printf(
+            Locale.ROOT, "%s is open on port %d of %s%n", service.name(), port.published(), hosts);
         for (String page : hosts.isEmpty() ? List.<String>of() : pages) {
           out.println(
               "  try  curl http://" + hosts.iterator().next() + ":" + port.published() + page);

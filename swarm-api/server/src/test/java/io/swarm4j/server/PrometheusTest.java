@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -134,7 +135,9 @@ class PrometheusTest {
 
     // Nothing listens where the tasks are: the monitor answers for them.
     start(
-        """
+        String.format(
+            Locale.ROOT,
+            """
         global: {scrape_interval: 200ms, scrape_timeout: 200ms}
         scrape_configs:
           - job_name: nodes
@@ -145,8 +148,9 @@ class PrometheusTest {
               - {source_labels: [__meta_dockerswarm_service_name], target_label: service}
               - {source_labels: [__meta_dockerswarm_task_id], target_label: task}
               - {target_label: __address__, replacement: '127.0.0.1:%1$d'}
-        """
-            .formatted(monitor.address().getPort(), socket));
+        """,
+            monitor.address().getPort(),
+            socket));
 
     JsonNode running = query("swarm_tasks{job='nodes',service='web',state='running'}", 1);
     assertThat(running.get(0).get("value").get(1).asText()).isEqualTo("2");

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -105,9 +106,12 @@ final class CodecFactory {
     if (declared.length > RecordValueCodec.MAX_COMPONENTS) {
       throw new SwarmException(
           String.format(
+              Locale.ROOT,
               "%s has %d components, and %d are possible: put some of them into a record of their"
                   + " own",
-              type.getName(), declared.length, RecordValueCodec.MAX_COMPONENTS));
+              type.getName(),
+              declared.length,
+              RecordValueCodec.MAX_COMPONENTS));
     }
     List<Component> components = new ArrayList<>();
     for (RecordComponent component : declared) {
@@ -170,8 +174,11 @@ final class CodecFactory {
   private static SwarmException notAccessible(Class<?> type, @Nullable Exception cause) {
     String message =
         String.format(
+            Locale.ROOT,
             "%s is not accessible: open package %s to %s",
-            type.getName(), type.getPackageName(), CodecFactory.class.getModule());
+            type.getName(),
+            type.getPackageName(),
+            CodecFactory.class.getModule());
     return cause == null ? new SwarmException(message) : new SwarmException(message, cause);
   }
 
@@ -198,9 +205,11 @@ final class CodecFactory {
   private static SwarmException unsupported(Type type, String user) {
     return new SwarmException(
         String.format(
+            Locale.ROOT,
             "%s (%s) cannot be encoded: use records, enums, sealed interfaces of those, String,"
                 + " boolean, int, long, double and their boxes, byte[], Instant, Duration, and"
                 + " List, Set or Map of those",
-            type.getTypeName(), user));
+            type.getTypeName(),
+            user));
   }
 }

@@ -7,6 +7,7 @@ import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -86,8 +87,11 @@ public final class RecordCodec {
     if (in.remaining() > 0) {
       throw new CorruptDataException(
           String.format(
+              Locale.ROOT,
               "Cannot decode %s: %d of %d bytes are left over",
-              type.getSimpleName(), in.remaining(), bytes.length));
+              type.getSimpleName(),
+              in.remaining(),
+              bytes.length));
     }
     return value;
   }
@@ -127,8 +131,11 @@ public final class RecordCodec {
       }
       throw new CorruptDataException(
           String.format(
+              Locale.ROOT,
               "Cannot decode %s, at byte %d: %s",
-              failure.place(type), in.position() - from, failure.getMessage()),
+              failure.place(type),
+              in.position() - from,
+              failure.getMessage()),
           failure);
     }
   }

@@ -3,6 +3,7 @@ package io.swarm4j.store.codec;
 import java.lang.reflect.Method;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -81,6 +82,7 @@ final class SealedCodec extends ValueCodec {
     if (leaf == null) {
       throw new CodecFailure(
           String.format(
+              Locale.ROOT,
               "tag %d is no permitted type of %s, which has %s",
               tag,
               type.getName(),

@@ -3,6 +3,7 @@ package io.swarm4j.store.codec;
 import io.swarm4j.model.SwarmException;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ final class Tags {
       if (other != null) {
         throw new SwarmException(
             String.format(
+                Locale.ROOT,
                 "%s and %s of %s share the tag %d; rename the newer one",
                 nameOf.apply(other),
                 nameOf.apply(value),

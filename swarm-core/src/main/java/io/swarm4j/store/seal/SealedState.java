@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * A state as bytes: sealed blocks of about 256 KiB, each bound to its number, the last one marked
@@ -162,7 +163,8 @@ public final class SealedState {
   private static void requireRoom(ByteBuffer block, long bytes) {
     if (bytes > block.remaining()) {
       throw new CorruptDataException(
-          String.format("%d bytes cannot follow where %d are left", bytes, block.remaining()));
+          String.format(
+              Locale.ROOT, "%d bytes cannot follow where %d are left", bytes, block.remaining()));
     }
   }
 
@@ -179,6 +181,7 @@ public final class SealedState {
 
   private static CorruptDataException damaged(long at, CorruptDataException cause) {
     return new CorruptDataException(
-        String.format("damaged in the block at byte %d: %s", at, cause.getMessage()), cause);
+        String.format(Locale.ROOT, "damaged in the block at byte %d: %s", at, cause.getMessage()),
+        cause);
   }
 }

@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -142,14 +143,26 @@ final class DockerErrorMessages {
   private static String malformed(Fault fault) {
     return switch (fault.code()) {
       case MISSING ->
-          "invalid %s: \"%s\"; expected one of %s"
-              .formatted(fault.path(), fault.value(), fault.accepted());
+          String.format(
+              Locale.ROOT,
+              "invalid %s: \"%s\"; expected one of %s",
+              fault.path(),
+              fault.value(),
+              fault.accepted());
       case UNSUPPORTED ->
-          "invalid request: %s is not supported (%s): %s"
-              .formatted(fault.path(), fault.value(), fault.accepted());
+          String.format(
+              Locale.ROOT,
+              "invalid request: %s is not supported (%s): %s",
+              fault.path(),
+              fault.value(),
+              fault.accepted());
       default ->
-          "invalid request: %s: '%s' is invalid (expected: %s)"
-              .formatted(fault.path(), fault.value(), fault.accepted());
+          String.format(
+              Locale.ROOT,
+              "invalid request: %s: '%s' is invalid (expected: %s)",
+              fault.path(),
+              fault.value(),
+              fault.accepted());
     };
   }
 

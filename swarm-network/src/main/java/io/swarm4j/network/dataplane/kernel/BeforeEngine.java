@@ -5,6 +5,7 @@ import io.swarm4j.network.dataplane.kernel.Links.Link;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Puts the swarm's name server before the engine's, in a container that was not created for
@@ -32,7 +33,7 @@ record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements
 
   @Override
   public List<String> create() {
-    String back = "ip saddr %s ip daddr %s ".formatted(server, container);
+    String back = String.format(Locale.ROOT, "ip saddr %s ip daddr %s ", server, container);
     String toEngine = " dport " + PORT_BACK + " dnat to " + EngineResolver.ADDRESS + ":";
     List<String> commands = new Redirect(EngineResolver.ADDRESS, server).create();
     commands.addAll(

@@ -10,6 +10,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -66,11 +67,12 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
     }
 
     String id() {
-      return "src %s dst %s proto esp spi 0x%08x".formatted(from, to, spi);
+      return String.format(Locale.ROOT, "src %s dst %s proto esp spi 0x%08x", from, to, spi);
     }
 
     String content() {
-      return "reqid %d mode transport aead rfc4106(gcm(aes)) 0x%s 128".formatted(MARK, material);
+      return String.format(
+          Locale.ROOT, "reqid %d mode transport aead rfc4106(gcm(aes)) 0x%s 128", MARK, material);
     }
 
     @Override
@@ -104,10 +106,19 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
         }
       }
       policies.put(
-          "src %s/32 dst %s/32 proto udp dport %d dir out mark 0x%x mask 0xffffffff"
-              .formatted(node, peer, port, MARK),
-          "priority %d tmpl %s reqid %d mode transport"
-              .formatted(PRIORITY, Association.of(node, peer, encrypting).id(), MARK));
+          String.format(
+              Locale.ROOT,
+              "src %s/32 dst %s/32 proto udp dport %d dir out mark 0x%x mask 0xffffffff",
+              node,
+              peer,
+              port,
+              MARK),
+          String.format(
+              Locale.ROOT,
+              "priority %d tmpl %s reqid %d mode transport",
+              PRIORITY,
+              Association.of(node, peer, encrypting).id(),
+              MARK));
     }
     return new Encryption(states, policies);
   }

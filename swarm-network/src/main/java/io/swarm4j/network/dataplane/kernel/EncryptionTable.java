@@ -2,6 +2,7 @@ package io.swarm4j.network.dataplane.kernel;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ record EncryptionTable(Set<String> networks, int port) {
     return new EncryptionTable(
         config.overlays().stream()
             .filter(KernelConfig.Overlay::encrypted)
-            .map(overlay -> "0x%x".formatted(overlay.vni()))
+            .map(overlay -> String.format(Locale.ROOT, "0x%x", overlay.vni()))
             .collect(Collectors.toCollection(TreeSet::new)),
         port);
   }
@@ -46,11 +47,21 @@ record EncryptionTable(Set<String> networks, int port) {
       String ours = "udp dport " + port + " " + VNI + " @" + SET;
       commands.add("table ip " + NAME + " { comment \"made by swarm4j\"; }");
       commands.add(
-          "add set ip %s %s { typeof %s; elements = { %s }; }"
-              .formatted(NAME, SET, VNI, String.join(", ", networks)));
+          String.format(
+              Locale.ROOT,
+              "add set ip %s %s { typeof %s; elements = { %s }; }",
+              NAME,
+              SET,
+              VNI,
+              String.join(", ", networks)));
       commands.add("add chain ip " + NAME + " outgoing { type route hook output priority -300; }");
       commands.add(
-          "add rule ip %s outgoing %s meta mark set 0x%08x".formatted(NAME, ours, Encryption.MARK));
+          String.format(
+              Locale.ROOT,
+              "add rule ip %s outgoing %s meta mark set 0x%08x",
+              NAME,
+              ours,
+              Encryption.MARK));
       commands.add("add chain ip " + NAME + " incoming { type filter hook input priority -300; }");
       commands.add("add rule ip " + NAME + " incoming " + ours + " meta ipsec missing drop");
     }

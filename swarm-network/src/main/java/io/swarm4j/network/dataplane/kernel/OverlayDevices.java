@@ -6,6 +6,7 @@ import io.swarm4j.network.dataplane.kernel.KernelConfig.Remote;
 import io.swarm4j.network.dataplane.kernel.Links.Link;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * The bridges and VXLAN devices of a node, with the entries that tell where each address is.
@@ -24,8 +25,12 @@ final class OverlayDevices {
   static String linkAddress(Ip ip) {
     long bits = ip.lo();
     return String.format(
+        Locale.ROOT,
         "02:42:%02x:%02x:%02x:%02x",
-        bits >>> 24 & 0xff, bits >>> 16 & 0xff, bits >>> 8 & 0xff, bits & 0xff);
+        bits >>> 24 & 0xff,
+        bits >>> 16 & 0xff,
+        bits >>> 8 & 0xff,
+        bits & 0xff);
   }
 
   /** Whose link-layer address that is. */

@@ -5,6 +5,7 @@ import io.swarm4j.network.dataplane.kernel.NatTable.Kind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -61,7 +62,8 @@ final class StaleFlows {
 
   /** The commands that add it to a table of a task. */
   static List<String> createInTask(Family family) {
-    String stale = "ct original %1$s daddr . %1$s daddr @".formatted(family.word) + GONE;
+    String stale =
+        String.format(Locale.ROOT, "ct original %1$s daddr . %1$s daddr @", family.word) + GONE;
     return create(family, family.type, List.of("output"), List.of(stale));
   }
 

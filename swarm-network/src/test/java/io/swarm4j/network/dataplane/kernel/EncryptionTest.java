@@ -134,10 +134,10 @@ class EncryptionTest {
         %s reqid 5452874 mode transport
         \treplay-window 0
         \taead rfc4106(gcm(aes)) <<Keys hidden>> 128
-        \tanti-replay context: seq 0x0, oseq 0x%x, bitmap 0x00000000
+        \tanti-replay context: seq 0x0, oseq 0x%s, bitmap 0x00000000
         \tsel src 0.0.0.0/0 dst 0.0.0.0/0
         """
-            .formatted(id.replace(" proto", "\n\tproto"), sent));
+            .formatted(id.replace(" proto", "\n\tproto"), Long.toHexString(sent)));
   }
 
   private List<String> stateChanges() {

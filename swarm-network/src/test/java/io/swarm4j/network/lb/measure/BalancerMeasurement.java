@@ -68,7 +68,9 @@ public final class BalancerMeasurement {
     config.toFile().deleteOnExit();
     Files.writeString(
         config,
-        """
+        String.format(
+            Locale.ROOT,
+            """
         global
           nbthread 1
           maxconn 4000
@@ -80,8 +82,9 @@ public final class BalancerMeasurement {
         listen web
           bind 127.0.0.1:%d
           server a 127.0.0.1:%d
-        """
-            .formatted(port, serverPort));
+        """,
+            port,
+            serverPort));
     Process process = children.start(List.of(HAPROXY.toString(), "-db", "-f", config.toString()));
     awaitListening(process, port);
     return new Children.Child(port, process.pid());

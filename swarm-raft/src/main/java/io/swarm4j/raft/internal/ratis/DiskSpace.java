@@ -4,6 +4,7 @@ import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 
 /**
  * Verifies that a disk has room for a manager, and words the error when it has run full.
@@ -27,9 +28,12 @@ public final class DiskSpace {
     if (free < LEAST) {
       throw new UnavailableException(
           String.format(
+              Locale.ROOT,
               "%s has no room for a manager: %,d bytes are free, %,d are needed. Free some space and start"
                   + " again",
-              directory, free, LEAST));
+              directory,
+              free,
+              LEAST));
     }
   }
 
@@ -37,9 +41,12 @@ public final class DiskSpace {
   public static UnavailableException lost(String manager, Path directory, Throwable cause) {
     return new UnavailableException(
         String.format(
+            Locale.ROOT,
             "manager %s takes no part in the swarm: it cannot write its log in %s (%s). Free some space,"
                 + " or repair the disk, and start the node again",
-            manager, directory, cause.getMessage()),
+            manager,
+            directory,
+            cause.getMessage()),
         cause);
   }
 }

@@ -11,6 +11,7 @@ import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.json.ContainerJson;
 import io.swarm4j.model.Task;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -66,8 +67,11 @@ public final class ContainerEndRoutes {
     if (!ContainerJson.isRunning(task)) {
       throw new ApiException(
           409,
-          "cannot kill container: %s: container %s is not running"
-              .formatted(call.variable("id"), TaskContainers.id(task)));
+          String.format(
+              Locale.ROOT,
+              "cannot kill container: %s: container %s is not running",
+              call.variable("id"),
+              TaskContainers.id(task)));
     }
     String id = task.id().toString();
     CompletionStage<Void> sent =

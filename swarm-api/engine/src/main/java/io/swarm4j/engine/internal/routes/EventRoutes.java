@@ -14,6 +14,7 @@ import io.swarm4j.engine.internal.proxy.NetworkNames;
 import io.swarm4j.engine.json.EventJson;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,11 @@ public final class EventRoutes {
     if (since != null && until != null && since.isAfter(until)) {
       throw new ApiException(
           400,
-          "`since` time (%d) cannot be after `until` time (%d)"
-              .formatted(since.getEpochSecond(), until.getEpochSecond()));
+          String.format(
+              Locale.ROOT,
+              "`since` time (%d) cannot be after `until` time (%d)",
+              since.getEpochSecond(),
+              until.getEpochSecond()));
     }
     Predicate<EventJson> wanted =
         event -> matches(event, filters) && (until == null || !event.at().isAfter(until));

@@ -17,6 +17,7 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.Task;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Serves exec and attach for the containers of tasks. */
@@ -129,8 +130,12 @@ public final class ExecRoutes {
     if (columns < 1 || columns > TerminalSize.LARGEST || rows < 1 || rows > TerminalSize.LARGEST) {
       throw new ApiException(
           400,
-          "invalid size of a terminal, h=%d w=%d: give rows and columns, 1 to %d each"
-              .formatted(rows, columns, TerminalSize.LARGEST));
+          String.format(
+              Locale.ROOT,
+              "invalid size of a terminal, h=%d w=%d: give rows and columns, 1 to %d each",
+              rows,
+              columns,
+              TerminalSize.LARGEST));
     }
     return new TerminalSize((int) columns, (int) rows);
   }

@@ -7,6 +7,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Chance;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,7 @@ public final class ExecSessions {
   synchronized Session create(TaskId task, String container, ExecSpec spec) {
     StringBuilder id = new StringBuilder();
     for (int i = 0; i < 4; i++) {
-      id.append("%016x".formatted(chance.nextLong()));
+      id.append(String.format(Locale.ROOT, "%016x", chance.nextLong()));
     }
     Session session = new Session(id.toString(), task, container, spec);
     if (sessions.size() >= KEPT) {

@@ -31,8 +31,12 @@ record PortFilter(Protocol protocol, int first, int last) {
     }
     throw new ApiException(
         400,
-        "invalid filter '%s=%s': give ports such as 80, 8000-8010 or 53/udp, protocols are %s"
-            .formatted(key, text, Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));
+        String.format(
+            Locale.ROOT,
+            "invalid filter '%s=%s': give ports such as 80, 8000-8010 or 53/udp, protocols are %s",
+            key,
+            text,
+            Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));
   }
 
   boolean finds(Protocol wanted, int port) {
