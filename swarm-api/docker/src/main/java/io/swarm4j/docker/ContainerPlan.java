@@ -216,11 +216,7 @@ record ContainerPlan(
   private LogConfig logConfig() {
     LogDriver wanted = context.service().task().logDriver();
     LogDriver driver = wanted == null || wanted.name().isEmpty() ? logDriver : wanted;
-    LogConfig.LoggingType type = LogConfig.LoggingType.fromValue(driver.name());
-    if (type == null) {
-      throw failed("log driver " + driver.name() + " is unknown");
-    }
-    return new LogConfig(type, driver.options());
+    return new NamedLogConfig(driver);
   }
 
   private static TaskFailure failed(String text) {
