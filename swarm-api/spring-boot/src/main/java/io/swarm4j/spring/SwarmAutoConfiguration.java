@@ -2,12 +2,17 @@ package io.swarm4j.spring;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
+import java.util.function.Supplier;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Starts a swarm with the application, unless that has one of its own. Beans of type {@link
@@ -37,8 +42,28 @@ public class SwarmAutoConfiguration {
     if (settings.dataDirectory() != null) {
       builder.dataDirectory(settings.dataDirectory());
     }
-    beans.getBeansOfType(JvmImage.class).forEach(builder::image);
+    for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, JvmImage.class)) {
+      addImage(builder, beans, name);
+    }
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.start();
+  }
+
+  /**
+   * Makes the bean now if that is possible, so that Spring destroys it after the swarm. A bean that
+   * needs the swarm, directly or through others, is looked up when a task starts.
+   */
+  private static void addImage(Swarm.Builder builder, ListableBeanFactory beans, String name) {
+    try {
+      if (beans.getBean(name) instanceof JvmImage image) { // a bean method may return null
+        builder.image(name, image);
+      }
+    } catch (BeanCreationException failed) {
+      if (!(failed.getMostSpecificCause() instanceof BeanCurrentlyInCreationException)) {
+        throw failed;
+      }
+      Supplier<JvmImage> later = SingletonSupplier.of(() -> beans.getBean(name, JvmImage.class));
+      builder.image(name, task -> later.get().run(task));
+    }
   }
 }
