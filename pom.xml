@@ -108,6 +108,7 @@
     <deploy-plugin.version>3.1.4</deploy-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <exec-plugin.version>3.6.4</exec-plugin.version>
+    <forbiddenapis-plugin.version>3.11</forbiddenapis-plugin.version>
     <gpg-plugin.version>3.2.8</gpg-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
@@ -566,7 +567,7 @@
               <arg>-XDstringConcat=inline</arg>
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true ${errorprone.off}</arg>
+              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -576,7 +577,7 @@
                 <compilerArgs combine.self="override">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:OFF ${errorprone.off}</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-(test-)?sources/.* -Xep:NullAway:OFF -Xep:DefaultLocale:ERROR -Xep:DefaultCharset:ERROR -Xep:StringCaseLocaleUsage:ERROR ${errorprone.off}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -726,6 +727,29 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- Main code calls no method of the JDK that depends on the default locale, charset or time zone. -->
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <version>${forbiddenapis-plugin.version}</version>
+        <configuration>
+          <bundledSignatures>
+            <bundledSignature>jdk-unsafe</bundledSignature>
+          </bundledSignatures>
+          <excludes>
+            <exclude>**/jmh_generated/**</exclude>
+          </excludes>
+        </configuration>
+        <executions>
+          <execution>
+            <id>default-locale-charset-and-time-zone</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <executions>
@@ -751,6 +775,7 @@
       <properties>
         <output.directory>target/quick</output.directory>
         <excludedGroups>slow | integration | flaky</excludedGroups>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
       <build>
