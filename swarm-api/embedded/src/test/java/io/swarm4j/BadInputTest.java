@@ -280,7 +280,7 @@ class BadInputTest {
             Fault.Code.UNKNOWN_REFERENCE,
             "data",
             "{{.Node.ID",
-            ".Node.{ID"),
+            "}} to close the placeholder"),
         new Case(
             "network over a taken subnet",
             swarm ->

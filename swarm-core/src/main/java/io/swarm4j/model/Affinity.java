@@ -80,7 +80,7 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
             Set.of(BY, RuleText.WEIGHT),
             "db by=node.labels.zone weight=50");
     return new Affinity(
-        kind, rule.subject(), rule.option(BY, NodeAttribute.NODE), rule.number(RuleText.WEIGHT, 0));
+        kind, rule.word(), rule.option(BY, NodeAttribute.NODE), rule.number(RuleText.WEIGHT, 0));
   }
 
   /** Whether it holds for every task, or is a wish only. */

@@ -52,6 +52,14 @@ final class RuleText {
     return rule;
   }
 
+  /** The subject, where that is one word: more are rules that lack a comma between them. */
+  String word() {
+    if (subject.contains(" ")) {
+      throw refused(text, "one rule, or commas between rules");
+    }
+    return subject;
+  }
+
   String subject() {
     return subject;
   }

@@ -8,8 +8,8 @@ import io.swarm4j.model.TemplateTree.Mistake;
 import io.swarm4j.model.TemplateTree.Reference;
 import io.swarm4j.model.TemplateTree.Term;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class TemplateActionReader {
       Pattern.compile("\\\\(?:([ntr\"\\\\])|x(\\p{XDigit}{2})|u(\\p{XDigit}{4}))");
 
   private final String text;
-  private final Collection<String> declared;
+  private final Predicate<String> declared;
   private final boolean dotIsRoot;
   private int position;
   private int nested;
@@ -38,7 +38,7 @@ final class TemplateActionReader {
    * @param declared the variables that there are
    * @param dotIsRoot whether it stands in no block that gives the dot another value
    */
-  TemplateActionReader(String text, Collection<String> declared, boolean dotIsRoot) {
+  TemplateActionReader(String text, Predicate<String> declared, boolean dotIsRoot) {
     this.text = text;
     this.declared = declared;
     this.dotIsRoot = dotIsRoot;
@@ -190,7 +190,7 @@ final class TemplateActionReader {
   }
 
   private void requireDeclared(String variable) {
-    if (!declared.contains(variable)) {
+    if (!declared.test(variable)) {
       throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, "a variable that was declared with :=");
     }
   }

@@ -38,9 +38,13 @@ final class TemplateReader {
   }
 
   /** What actions can refer to. */
-  private record Scope(Set<String> variables, boolean dotIsRoot) {
+  private record Scope(@Nullable Scope outer, Set<String> variables, boolean dotIsRoot) {
     Scope inner(boolean newDot) {
-      return new Scope(new HashSet<>(variables), dotIsRoot && !newDot);
+      return new Scope(this, new HashSet<>(), dotIsRoot && !newDot);
+    }
+
+    boolean declares(String variable) {
+      return variables.contains(variable) || (outer != null && outer.declares(variable));
     }
   }
 
@@ -57,7 +61,7 @@ final class TemplateReader {
   static List<Part> read(String text, BiConsumer<String, Mistake> mistakes) {
     TemplateReader reader = new TemplateReader(text, mistakes);
     List<Part> parts = new ArrayList<>();
-    Scope scope = new Scope(new HashSet<>(), true);
+    Scope scope = new Scope(null, new HashSet<>(), true);
     for (Tag stray = reader.parts(parts, scope);
         stray != null;
         stray = reader.parts(parts, scope)) {
@@ -126,7 +130,7 @@ final class TemplateReader {
   private Action action(String source, String inner, Scope scope) {
     try {
       Action action =
-          new TemplateActionReader(inner, scope.variables(), scope.dotIsRoot()).read(source);
+          new TemplateActionReader(inner, scope::declares, scope.dotIsRoot()).read(source);
       scope.variables().addAll(action.variables());
       return action;
     } catch (Mistake mistake) {
@@ -142,7 +146,11 @@ final class TemplateReader {
     if (close < 0) {
       if (open >= 0) {
         String begin = text.substring(open, Math.min(text.length(), open + LONGEST_SHOWN));
-        mistakes.accept(begin, Mistake.unknown());
+        mistakes.accept(
+            begin,
+            new Mistake(
+                Fault.Code.UNKNOWN_REFERENCE,
+                "}} to close the placeholder, and closed quotes in it"));
       }
       parts.add(new Text(text.substring(position)));
       position = text.length();

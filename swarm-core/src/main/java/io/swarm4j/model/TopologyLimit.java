@@ -57,7 +57,7 @@ public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int 
             Set.of(SKEW, REPLICAS, RuleText.WEIGHT),
             "node.labels.zone skew=1 replicas=3");
     return new TopologyLimit(
-        rule.subject(),
+        rule.word(),
         rule.number(SKEW, 0),
         rule.number(REPLICAS, 0),
         rule.number(RuleText.WEIGHT, 0));

@@ -92,9 +92,15 @@ final class ContainerReader {
 
   /** The model wants an image; one that is missing is reported in the words of the file. */
   private static String image(ComposeFields service) {
+    boolean extending =
+        service.section().node() instanceof Yaml.Mapping keys
+            && keys.entries().containsKey("extends");
     String image =
         service.required(
-            "image", "write a reference such as nginx:1.27; images are not built from sources");
+            "image",
+            extending
+                ? ServiceKeys.NO_EXTENDS
+                : "write a reference such as nginx:1.27; images are not built from sources");
     return image == null ? "missing" : image;
   }
 

@@ -2,6 +2,9 @@ package io.swarm4j.compose;
 
 /** The keys of a service, and what to do instead of those that a swarm does not have. */
 final class ServiceKeys {
+  static final String NO_EXTENDS =
+      "extends is not supported: use an anchor (&name) and a merge key (<<)";
+
   private static final String PER_ENGINE = " belongs to a single engine and is not supported: ";
 
   private ServiceKeys() {}
@@ -77,7 +80,7 @@ final class ServiceKeys {
             "network_mode",
             "network_mode is not used in swarm mode: use networks; for the node's own network"
                 + " define {external: true, name: host} at top level")
-        .refuse("extends", "extends is not supported: use an anchor (&name) and a merge key (<<)")
+        .refuse("extends", NO_EXTENDS)
         .refuse("profiles", "profiles are not supported: use one file for each stack")
         .refuse(
             "platform",

@@ -3,6 +3,7 @@ package io.swarm4j.compose;
 import static io.swarm4j.compose.Yml.container;
 import static io.swarm4j.compose.Yml.webFaults;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
@@ -16,6 +17,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ContainerKeysTest {
+
+  @Test
+  void anImageThatWasToComeByExtendsIsMissingForThatReason() {
+    String file = "services: {base: {image: app}, web: {extends: base}}";
+
+    assertThatThrownBy(() -> ComposeFile.read("s.yml", file, ComposeOptions.of("s")))
+        .hasMessageContaining("'image' is missing; extends is not supported");
+  }
 
   @Test
   @Feature("M11")

@@ -147,6 +147,29 @@ class ReferenceErrorsTest {
         INVALID + "ContainerSpec: Interval in HealthConfig cannot be less than 1ms");
   }
 
+  @ParameterizedTest
+  @CsvSource({"secret", "config"})
+  void aTemplateThatIsLeftOpenIsNamedAsTheCause(String kind) {
+    String body =
+        "{\"Name\":\"open\",\"Data\":\"YT17eyAuVGFzaw==\",\"Templating\":{\"Name\":\"golang\"}}";
+
+    assertThat(fixture.post("/" + kind + "s/create", body).message())
+        .contains("the template of the " + kind, "}} to close the placeholder");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "near, db cache, commas between rules",
+    "apart, db_, db_",
+    "topology, node.labels.a skew=1 node.labels.b skew=1, commas between rules",
+    "prefer, node.labels.a==b weight=101, 1 to 100"
+  })
+  void aMalformedRuleIsNamedWithItsLabel(String rule, String text, String cause) {
+    String labels = ",\"Labels\":{\"swarm4j.placement." + rule + "\":\"" + text + "\"}";
+
+    assertThat(create("ruled", "", labels).message()).contains("swarm4j.placement." + rule, cause);
+  }
+
   @Test
   @Feature({"O03", "O12"})
   void secretsAndConfigs() {

@@ -23,12 +23,8 @@ final class DockerErrorMessages {
               fault ->
                   "invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end"
                       + " character must be [a-zA-Z0-9]"),
-          text(
-              "SecretSpec\\.data",
-              fault -> "secret data must be larger than 0 and less than 512000 bytes"),
-          text(
-              "ConfigSpec\\.data",
-              fault -> "config data must be larger than 0 and less than 1024000 bytes"),
+          text("SecretSpec\\.data", fault -> data("secret", 512_000, fault)),
+          text("ConfigSpec\\.data", fault -> data("config", 1_024_000, fault)),
           text(
               ".*\\.memoryBytes",
               fault -> "invalid memory value " + fault.value() + ": Must be at least 4MiB"),
@@ -85,6 +81,8 @@ final class DockerErrorMessages {
               "ServiceSpec\\.task\\.container\\.configs",
               fault -> isUnknown(fault) ? "config not found: " + fault.value() : afterColon(fault)),
           text("NetworkSpec\\.(encrypted|ipv6)", Fault::toString), // with the kernel's words
+          // Docker has no words for these, and the remedy alone would not name the place.
+          text("(Labels|Affinity|Dependency|TopologyLimit|SoftConstraint)\\b.*", Fault::toString),
           text(".*", DockerErrorMessages::afterColon));
 
   private DockerErrorMessages() {}
@@ -188,6 +186,13 @@ final class DockerErrorMessages {
     return fault.value().length() > LONGEST_NAME
         ? "name must be 63 characters or fewer"
         : "name must be valid as a DNS name component";
+  }
+
+  /** The size of the data is wrong, or else the template that it is. */
+  private static String data(String kind, int limit, Fault fault) {
+    return fault.value().isEmpty() || fault.value().matches("\\d+ bytes")
+        ? kind + " data must be larger than 0 and less than " + limit + " bytes"
+        : "the template of the " + kind + " cannot be read: " + fault;
   }
 
   private static String image(Fault fault) {
