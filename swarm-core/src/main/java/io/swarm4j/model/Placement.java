@@ -1,8 +1,10 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
@@ -108,10 +110,10 @@ public record Placement(
 
   /** Whether it demands something with regard to other tasks that another placement does not. */
   public boolean demandsMoreThan(Placement other) {
-    return affinities.stream()
-            .anyMatch(rule -> rule.isRequired() && !other.affinities.contains(rule))
-        || topology.stream()
-            .anyMatch(limit -> limit.isRequired() && !other.topology.contains(limit));
+    Set<Affinity> otherRules = new HashSet<>(other.affinities);
+    Set<TopologyLimit> otherLimits = new HashSet<>(other.topology);
+    return affinities.stream().anyMatch(rule -> rule.isRequired() && !otherRules.contains(rule))
+        || topology.stream().anyMatch(limit -> limit.isRequired() && !otherLimits.contains(limit));
   }
 
   /** Whether a node satisfies all constraints, and is open to services with such. */

@@ -2,7 +2,10 @@ package io.swarm4j.model;
 
 import io.swarm4j.model.Affinity.Kind;
 import io.swarm4j.model.Fault.Code;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 
 /** Finds rules of placement that no swarm can keep together, whatever its nodes are. */
 final class PlacementConflicts {
@@ -10,11 +13,21 @@ final class PlacementConflicts {
 
   /** Tasks that would have to be near to and apart from the same ones. */
   static void find(Check check, List<Affinity> affinities) {
-    for (int i = 0; i < affinities.size(); i++) {
+    Map<List<String>, Affinity> nears = new HashMap<>();
+    for (Affinity rule : affinities) {
+      if (rule.kind() == Kind.NEAR && rule.isRequired()) {
+        nears.putIfAbsent(key(rule.service(), rule.attribute()), rule);
+      }
+    }
+    for (int i = 0; i < affinities.size() && !nears.isEmpty(); i++) {
       Affinity apart = affinities.get(i);
-      for (Affinity near : affinities) {
+      Affinity near = // tasks on one node share every attribute
+          nears.getOrDefault(
+              key(apart.service(), apart.attribute()),
+              nears.get(key(apart.service(), NodeAttribute.NODE)));
+      if (near != null && apart.kind() == Kind.APART && apart.isRequired()) {
         check.that(
-            apart.kind() != Kind.APART || near.kind() != Kind.NEAR || !exclude(near, apart),
+            false,
             Code.CONTRADICTION,
             "affinities[" + i + "]",
             "apart " + apart,
@@ -23,12 +36,9 @@ final class PlacementConflicts {
     }
   }
 
-  /** Tasks on one node share every attribute. */
-  private static boolean exclude(Affinity near, Affinity apart) {
-    return near.isRequired()
-        && apart.isRequired()
-        && near.service().equalsIgnoreCase(apart.service())
-        && (near.attribute().equals(apart.attribute()) || isNode(near.attribute()));
+  private static List<String> key(String service, String attribute) {
+    return List.of(
+        service.toLowerCase(Locale.ROOT), isNode(attribute) ? NodeAttribute.NODE : attribute);
   }
 
   private static boolean isNode(String attribute) {
@@ -40,6 +50,8 @@ final class PlacementConflicts {
     if (!placement.hasRules()) {
       return;
     }
+    int replicas = mode instanceof ServiceMode.Replicated replicated ? replicated.replicas() : 0;
+    Map<String, TopologyLimit> exceeded = exceeded(placement, replicas);
     for (int i = 0; i < placement.affinities().size(); i++) {
       Affinity rule = placement.affinities().get(i);
       if (rule.isRequired() && rule.service().equalsIgnoreCase(service)) {
@@ -52,7 +64,29 @@ final class PlacementConflicts {
             text,
             "no such rule on a global service, which has one task on each node");
         if (rule.kind() == Kind.NEAR) {
-          checkTogether(check, place, text, rule.attribute(), mode, placement);
+          int perNode = placement.maxReplicasPerNode();
+          boolean onOneNode = isNode(rule.attribute());
+          check.that(
+              !onOneNode || perNode == 0 || replicas <= perNode,
+              Code.CONTRADICTION,
+              place,
+              text,
+              "at most "
+                  + perNode
+                  + " replicas, which is the limit for one node, or another attribute");
+          TopologyLimit limit = exceeded.get(onOneNode ? NodeAttribute.NODE : rule.attribute());
+          if (limit != null) {
+            check.that(
+                false,
+                Code.CONTRADICTION,
+                place,
+                text,
+                "at most "
+                    + limit.maxReplicas()
+                    + " replicas, which is the limit of '"
+                    + limit
+                    + "'");
+          }
         }
       }
     }
@@ -67,33 +101,15 @@ final class PlacementConflicts {
     }
   }
 
-  /** All tasks would share one value, which takes only so many. */
-  private static void checkTogether(
-      Check check,
-      String place,
-      String text,
-      String attribute,
-      ServiceMode mode,
-      Placement placement) {
-    int replicas = mode instanceof ServiceMode.Replicated replicated ? replicated.replicas() : 0;
-    int perNode = placement.maxReplicasPerNode();
-    check.that(
-        !isNode(attribute) || perNode == 0 || replicas <= perNode,
-        Code.CONTRADICTION,
-        place,
-        text,
-        "at most " + perNode + " replicas, which is the limit for one node, or another attribute");
+  /** For each attribute, a limit that all tasks exceed if they share its value. */
+  private static Map<String, TopologyLimit> exceeded(Placement placement, int replicas) {
+    Map<String, TopologyLimit> exceeded = new HashMap<>();
     for (TopologyLimit limit : placement.topology()) {
-      boolean sameValue = isNode(attribute) || limit.attribute().equals(attribute);
-      check.that(
-          !sameValue
-              || !limit.isRequired()
-              || limit.maxReplicas() == 0
-              || replicas <= limit.maxReplicas(),
-          Code.CONTRADICTION,
-          place,
-          text,
-          "at most " + limit.maxReplicas() + " replicas, which is the limit of '" + limit + "'");
+      if (limit.isRequired() && limit.maxReplicas() > 0 && replicas > limit.maxReplicas()) {
+        exceeded.putIfAbsent(limit.attribute(), limit);
+        exceeded.putIfAbsent(NodeAttribute.NODE, limit);
+      }
     }
+    return exceeded;
   }
 }

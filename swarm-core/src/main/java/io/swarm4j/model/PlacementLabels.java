@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
@@ -109,18 +110,20 @@ public final class PlacementLabels {
   /** The rules of a placement as labels. */
   public static Map<String, String> write(Placement placement) {
     Map<String, String> labels = new LinkedHashMap<>();
+    Map<String, StringJoiner> rules = new LinkedHashMap<>();
     placement
         .affinities()
-        .forEach(rule -> put(labels, rule.kind() == Kind.NEAR ? NEAR : APART, rule));
-    placement.topology().forEach(rule -> put(labels, TOPOLOGY, rule));
-    placement.wishes().forEach(rule -> put(labels, PREFER, rule));
+        .forEach(rule -> put(rules, rule.kind() == Kind.NEAR ? NEAR : APART, rule));
+    placement.topology().forEach(rule -> put(rules, TOPOLOGY, rule));
+    placement.wishes().forEach(rule -> put(rules, PREFER, rule));
+    rules.forEach((key, joined) -> labels.put(key, joined.toString()));
     if (placement.priority() != 0) {
       labels.put(PRIORITY, String.valueOf(placement.priority()));
     }
     return labels;
   }
 
-  private static void put(Map<String, String> labels, String key, Object rule) {
-    labels.merge(key, rule.toString(), (before, next) -> before + ", " + next);
+  private static void put(Map<String, StringJoiner> labels, String key, Object rule) {
+    labels.computeIfAbsent(key, any -> new StringJoiner(", ")).add(rule.toString());
   }
 }
