@@ -3,7 +3,6 @@ module io.swarm4j {
   requires transitive io.swarm4j.core;
   requires transitive io.swarm4j.network;
   requires transitive io.swarm4j.scheduler;
-  requires com.cronutils;
   requires org.slf4j;
   requires org.snakeyaml.engine;
 

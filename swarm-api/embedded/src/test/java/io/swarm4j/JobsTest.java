@@ -148,7 +148,7 @@ class JobsTest {
                 assertThat(refused.faults())
                     .singleElement()
                     .matches(fault -> fault.path().equals("ServiceSpec.job.schedule.cron"))
-                    .matches(fault -> fault.accepted().startsWith("minute hour day-of-month")));
+                    .matches(fault -> fault.accepted().contains("minute hour day-of-month")));
     assertThatThrownBy(() -> JobSchedule.of("* * *")).hasMessageContaining("five fields");
     assertThat(sim.services().list()).isEmpty();
   }

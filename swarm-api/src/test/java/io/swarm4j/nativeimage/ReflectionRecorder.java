@@ -20,8 +20,7 @@ import org.objectweb.asm.Type;
  * without hints of their own, look up by reflection or load as a resource.
  */
 public final class ReflectionRecorder {
-  private static final List<String> CALLERS =
-      List.of("io/swarm4j/", "com/cronutils/", "org/snakeyaml/");
+  private static final List<String> CALLERS = List.of("io/swarm4j/", "org/snakeyaml/");
   private static final List<String> OTHERS =
       List.of("io/swarm4j/nativeimage/", "io/swarm4j/network/shaded/");
 

@@ -1,11 +1,14 @@
 package io.swarm4j.model;
 
 import java.time.ZoneId;
+import java.util.Locale;
+import java.util.Map;
 
 /**
  * When a job runs.
  *
- * @param cron five-field cron expression
+ * @param cron the five fields of {@code crontab}; a nickname such as {@code @daily} is replaced by
+ *     its fields
  * @param zone time zone of the expression, such as {@code Europe/Berlin}
  * @param missedRuns what happens to runs that were due while the swarm had no leader
  * @param concurrency what happens when a run is due before the last one has ended
@@ -33,7 +36,20 @@ public record JobSchedule(
     ALLOW
   }
 
+  private static final Map<String, String> NICKNAMES =
+      Map.of(
+          "@yearly", "0 0 1 1 *",
+          "@annually", "0 0 1 1 *",
+          "@monthly", "0 0 1 * *",
+          "@weekly", "0 0 * * 0",
+          "@daily", "0 0 * * *",
+          "@midnight", "0 0 * * *",
+          "@hourly", "0 * * * *");
+
   public JobSchedule {
+    if (cron != null) {
+      cron = NICKNAMES.getOrDefault(cron.trim().toLowerCase(Locale.ROOT), cron);
+    }
     zone = Copies.or(zone, "UTC");
     missedRuns = Copies.or(missedRuns, MissedRuns.SKIP);
     concurrency = Copies.or(concurrency, Concurrency.FORBID);
@@ -42,7 +58,7 @@ public record JobSchedule(
             cron != null && cron.trim().split("\\s+").length == 5,
             "cron",
             cron,
-            "five fields, minute hour day-of-month month day-of-week")
+            "five fields, minute hour day-of-month month day-of-week; or @hourly, @daily, @weekly, @monthly or @yearly")
         .that(
             zone != null && ZoneId.getAvailableZoneIds().contains(zone),
             "zone",

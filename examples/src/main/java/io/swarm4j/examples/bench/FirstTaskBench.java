@@ -21,7 +21,7 @@ final class FirstTaskBench {
   private static final Pattern NEEDED =
       Pattern.compile(
           "swarm-(core|scheduler|network|embedded)|swarm-api.embedded|examples.target"
-              + "|netty-|slf4j-api|cron-utils|snakeyaml-engine");
+              + "|netty-|slf4j-api|snakeyaml-engine");
 
   private static final Pattern ANSWER = Pattern.compile(FirstTask.ANSWER + "(\\d+)");
 

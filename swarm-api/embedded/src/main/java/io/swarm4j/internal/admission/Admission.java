@@ -106,7 +106,7 @@ public final class Admission {
     check.addAll(TemplateCheck.faults(state, spec));
     JobSchedule schedule = spec.effectiveJob().schedule();
     if (schedule != null) {
-      check.addAll(CronCalendar.faults(schedule));
+      check.addAll(CronCalendar.faults(schedule, state.cluster().featureLevel()));
     }
     check.addAll(PortConflicts.check(state, spec, self, other -> together.get(key(other.name()))));
     labels(spec, ServiceBalancing::of, check);

@@ -1,11 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import com.cronutils.model.Cron;
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinition;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.orchestrator.JobCalendar;
@@ -14,99 +8,128 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.temporal.ChronoUnit;
 import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Reads cron expressions of five fields, as {@code crontab} does. */
+/** Finds the due times of schedules as {@code crontab} does, also where clocks are changed. */
 public enum CronCalendar implements JobCalendar {
   INSTANCE;
+
+  private static final Logger LOG = LoggerFactory.getLogger(CronCalendar.class);
 
   /** No daylight saving puts a clock forward or back by more. */
   private static final Duration LONGEST_SHIFT = Duration.ofHours(3);
 
+  /** Changes of the clock that are searched for a time that it does not skip. */
+  private static final int MOST_TRANSITIONS = 200;
+
   @Override
   public @Nullable Instant next(JobSchedule schedule, Instant instant) {
-    ExecutionTime times = ExecutionTime.forCron(parse(schedule.cron()));
+    CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
-    if (goesByIntervals(schedule)) {
-      return times.nextExecution(instant.atZone(zone)).map(ZonedDateTime::toInstant).orElse(null);
+    if (times == null || runsAtIntervals(schedule)) {
+      return times == null ? null : nextShown(times, zone.getRules(), instant);
     }
-    ZonedDateTime shown = shown(instant, zone).minus(LONGEST_SHIFT);
-    Instant due = instant;
-    while (due != null && !due.isAfter(instant)) {
-      shown = times.nextExecution(shown).orElse(null);
-      due = shown == null ? null : reached(shown, zone);
-    }
-    return due;
+    LocalDateTime shown = LocalDateTime.ofInstant(instant, zone).minus(LONGEST_SHIFT);
+    do {
+      shown = times.after(shown);
+    } while (shown != null && !reached(shown, zone).isAfter(instant));
+    return shown == null ? null : reached(shown, zone);
   }
 
   @Override
   public @Nullable Instant last(JobSchedule schedule, Instant instant) {
-    ExecutionTime times = ExecutionTime.forCron(parse(schedule.cron()));
+    CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
-    // The library's last is strictly before, and counts in whole seconds.
-    Instant after = instant.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
-    if (goesByIntervals(schedule)) {
-      return times.lastExecution(after.atZone(zone)).map(ZonedDateTime::toInstant).orElse(null);
+    if (times == null || runsAtIntervals(schedule)) {
+      return times == null ? null : lastShown(times, zone.getRules(), instant);
     }
-    ZonedDateTime shown = shown(after, zone).plus(LONGEST_SHIFT);
-    Instant due = after;
-    while (due != null && due.isAfter(instant)) {
-      shown = times.lastExecution(shown).orElse(null);
-      due = shown == null ? null : reached(shown, zone);
-    }
-    return due;
+    LocalDateTime shown = LocalDateTime.ofInstant(instant, zone).plus(LONGEST_SHIFT);
+    do {
+      shown = times.before(shown);
+    } while (shown != null && reached(shown, zone).isAfter(instant));
+    return shown == null ? null : reached(shown, zone);
   }
 
-  /**
-   * Whether a job runs every so often, and not at given times of the day: a change of the clock is
-   * of no account to it then.
-   */
-  private static boolean goesByIntervals(JobSchedule schedule) {
-    String[] fields = schedule.cron().trim().split("\\s+", 3);
-    return fields[0].startsWith("*") || (fields.length > 1 && fields[1].startsWith("*"));
-  }
-
-  /** What the clock on the wall shows, as a time in a zone whose clocks never change. */
-  private static ZonedDateTime shown(Instant instant, ZoneId zone) {
-    return instant.atZone(zone).toLocalDateTime().atZone(ZoneOffset.UTC);
-  }
-
-  /**
-   * When the clock on the wall first shows a time or, if it skips it, when it does so: a job of
-   * that hour runs right then, and one of an hour that comes twice runs once.
-   */
-  private static Instant reached(ZonedDateTime shown, ZoneId zone) {
-    LocalDateTime local = shown.toLocalDateTime();
-    ZoneOffsetTransition change = zone.getRules().getTransition(local);
-    return change != null && change.isGap() ? change.getInstant() : local.atZone(zone).toInstant();
-  }
-
-  private static Cron parse(String cron) {
-    return new CronParser(Grammar.UNIX).parse(cron).validate();
-  }
-
-  /** Made when a schedule is read for the first time: most swarms have none. */
-  private static final class Grammar {
-    static final CronDefinition UNIX = CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX);
-  }
-
-  /** What is wrong with an expression; empty if nothing is. */
-  static List<Fault> faults(JobSchedule schedule) {
+  /** A schedule that cannot be read is never due: it must not stop the other jobs. */
+  private static @Nullable CronExpression stored(JobSchedule schedule) {
     try {
-      parse(schedule.cron());
-      return List.of();
+      return new CronExpression(schedule.cron());
     } catch (IllegalArgumentException malformed) {
-      return List.of(
-          new Fault(
-              Fault.Code.INVALID,
-              "job.schedule.cron",
-              schedule.cron(),
-              "minute hour day-of-month month day-of-week, such as 30 2 * * 1-5: "
-                  + malformed.getMessage()));
+      LOG.warn("a job's schedule is never due, because it needs {}", malformed.getMessage());
+      return null;
     }
+  }
+
+  /** Whether a job runs whenever the clock shows a matching time, however the clock is changed. */
+  private static boolean runsAtIntervals(JobSchedule schedule) {
+    String[] fields = schedule.cron().trim().split("\\s+", 3);
+    return fields[0].startsWith("*") || fields[1].startsWith("*");
+  }
+
+  /** The first instant after another at which the clock shows a matching time. */
+  private static @Nullable Instant nextShown(CronExpression times, ZoneRules zone, Instant after) {
+    Instant from = after.plusNanos(1);
+    for (int i = 0; i < MOST_TRANSITIONS; i++) {
+      ZoneOffset offset = zone.getOffset(from);
+      LocalDateTime shown = times.after(LocalDateTime.ofInstant(from, offset).minusNanos(1));
+      ZoneOffsetTransition change = zone.nextTransition(from);
+      if (shown == null || change == null || shown.isBefore(change.getDateTimeBefore())) {
+        return shown == null ? null : shown.toInstant(offset);
+      }
+      from = change.getInstant();
+    }
+    return null;
+  }
+
+  /** The last instant up to another at which the clock showed a matching time. */
+  private static @Nullable Instant lastShown(CronExpression times, ZoneRules zone, Instant upTo) {
+    Instant to = upTo;
+    for (int i = 0; i < MOST_TRANSITIONS; i++) {
+      ZoneOffset offset = zone.getOffset(to);
+      LocalDateTime shown = times.before(LocalDateTime.ofInstant(to, offset).plusNanos(1));
+      ZoneOffsetTransition change = zone.previousTransition(to.plusNanos(1));
+      if (shown == null || change == null || !shown.isBefore(change.getDateTimeAfter())) {
+        return shown == null ? null : shown.toInstant(offset);
+      }
+      to = change.getInstant().minusNanos(1);
+    }
+    return null;
+  }
+
+  /**
+   * When the clock first shows a time or, if it skips it, when it does so: a job of that hour runs
+   * right then, and one of an hour that comes twice runs once.
+   */
+  private static Instant reached(LocalDateTime shown, ZoneId zone) {
+    ZoneOffsetTransition change = zone.getRules().getTransition(shown);
+    return change != null && change.isGap() ? change.getInstant() : shown.atZone(zone).toInstant();
+  }
+
+  /** What is wrong with an expression in a swarm of a feature level; empty if nothing is. */
+  static List<Fault> faults(JobSchedule schedule, int featureLevel) {
+    try {
+      return new CronExpression(schedule.cron()).needsLevel3() && featureLevel < 3
+          ? fault(
+              Fault.Code.UNSUPPORTED,
+              schedule,
+              "numbers, rising ranges and steps within a field's range, which managers of 0.2.0"
+                  + " can read, too; or finish the upgrade first")
+          : List.of();
+    } catch (IllegalArgumentException malformed) {
+      return fault(
+          Fault.Code.INVALID,
+          schedule,
+          malformed.getMessage()
+              + "; the fields are minute hour day-of-month month day-of-week, as in 30 2 * * 1-5");
+    }
+  }
+
+  private static List<Fault> fault(Fault.Code code, JobSchedule schedule, String accepted) {
+    return List.of(new Fault(code, "job.schedule.cron", schedule.cron(), accepted));
   }
 }
