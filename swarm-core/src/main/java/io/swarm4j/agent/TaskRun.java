@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
@@ -271,7 +272,13 @@ final class TaskRun {
       return;
     }
     refreshing = true;
-    List<TaskFile> filledIn = new TaskTemplates(agent, latest).files(news);
+    List<TaskFile> filledIn;
+    try {
+      filledIn = new TaskTemplates(agent, latest).files(news);
+    } catch (InvalidSpecException refused) {
+      refreshed(news, refused);
+      return;
+    }
     FileVersions.replace(Objects.requireNonNull(container), filledIn)
         .whenComplete((done, failure) -> loop.execute(() -> refreshed(news, failure)));
   }

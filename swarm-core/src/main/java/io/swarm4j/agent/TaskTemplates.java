@@ -19,13 +19,14 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Fills in the templates of one task on its node. */
+/** Fills in the templates of one task on its node, all within one budget. */
 final class TaskTemplates implements Template.Values {
   private static final String RESOURCE = "DOCKER_RESOURCE_";
 
   private final Agent agent;
   private final Assignment assignment;
   private final NodeDescription node;
+  private final Template.Budget budget = new Template.Budget();
   private boolean inVariable;
 
   TaskTemplates(Agent agent, Assignment assignment) {
@@ -97,7 +98,7 @@ final class TaskTemplates implements Template.Values {
     String text = utf8(file.content());
     Template template =
         file.kind() == TaskFile.Kind.SECRET ? Template.ofSecret(text) : Template.of(text);
-    return file.filledIn(Payload.of(template.expand(name, this)));
+    return file.filledIn(Payload.of(template.expand(name, this, budget)));
   }
 
   private Mount mount(Mount mount) {
@@ -123,7 +124,7 @@ final class TaskTemplates implements Template.Values {
   }
 
   private String text(String component, String text) {
-    return text.contains("{{") ? Template.of(text).expand(component, this) : text;
+    return text.contains("{{") ? Template.of(text).expand(component, this, budget) : text;
   }
 
   private Map<String, String> texts(String component, Map<String, String> written) {

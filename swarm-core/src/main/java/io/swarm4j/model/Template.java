@@ -39,16 +39,27 @@ public final class Template {
           "Task.Name",
           "Task.Slot");
 
+  private static final int MOST_FAULTS = 100;
+
   private final List<Part> parts;
   private final List<Map.Entry<String, Mistake>> mistakes = new ArrayList<>();
   private final boolean secret;
+  private final int length;
 
   /** A look-up by name: {@code secret}, {@code config} or {@code env}. */
   public record Call(String function, String argument) {}
 
   private Template(String text, boolean secret) {
     this.secret = secret;
-    this.parts = TemplateReader.read(text, (source, why) -> mistakes.add(Map.entry(source, why)));
+    this.length = text.length();
+    this.parts =
+        TemplateReader.read(
+            text,
+            (source, why) -> {
+              if (mistakes.size() < MOST_FAULTS) {
+                mistakes.add(Map.entry(source, why));
+              }
+            });
   }
 
   /** What placeholders stand for. */
@@ -62,6 +73,60 @@ public final class Template {
 
     /** The outcome of a look-up; null if there is nothing of that name. */
     @Nullable String call(Call call);
+  }
+
+  /**
+   * What the templates of one task may cost together; each expansion draws on it. Not thread-safe.
+   */
+  @Internal
+  public static final class Budget {
+    /** Characters that the placeholders of a new spec may produce for a task. */
+    public static final int OUTPUT = 4 << 20;
+
+    /** Characters that its templates may have, read and compute; each step counts as some. */
+    public static final int WORK = 20_000_000;
+
+    /** Real values are longer than samples, and 0.2.0 stored specs with a limit per template. */
+    private static final int HEADROOM = 5;
+
+    private final long mostWork;
+    private final long mostOutput;
+    private long work;
+    private long output;
+
+    /** The budget of a task on its node, which has headroom over that of a new spec. */
+    public Budget() {
+      this((long) HEADROOM * WORK, (long) HEADROOM * OUTPUT);
+    }
+
+    /** A budget with other limits, in characters. */
+    public Budget(long mostWork, long mostOutput) {
+      this.mostWork = mostWork;
+      this.mostOutput = mostOutput;
+    }
+
+    /** The work that was done so far. */
+    public long spent() {
+      return work;
+    }
+
+    /** Whether an expansion has failed for lack of it. */
+    public boolean isExhausted() {
+      return work > mostWork || output > mostOutput;
+    }
+
+    void spend(long moreWork, long moreOutput) {
+      work += moreWork;
+      output += moreOutput;
+      if (isExhausted()) {
+        throw new Mistake(
+            output > mostOutput
+                ? "at most " + mostOutput + " characters from all placeholders of a task together"
+                : "fewer loops and shorter texts; all templates of a task together may handle "
+                    + mostWork
+                    + " characters");
+      }
+    }
   }
 
   /** Reads a text; what is wrong with it is told by {@link #faults}. */
@@ -144,9 +209,31 @@ public final class Template {
    * @throws InvalidSpecException if a placeholder is unknown or has no value
    */
   public String expand(String component, Values values) {
+    return expand(component, values, new Budget());
+  }
+
+  /**
+   * The same within a budget that several templates share.
+   *
+   * @throws InvalidSpecException also if the budget is exhausted
+   */
+  public String expand(String component, Values values, Budget budget) {
+    try {
+      budget.spend(length, 0);
+    } catch (Mistake exhausted) {
+      throw new InvalidSpecException(List.of(exhausted.of(component, length + " characters")));
+    }
     List<Fault> faults = new ArrayList<>(faults(component));
     String text =
-        TemplateRun.of(parts, values, (source, why) -> faults.add(fault(component, source, why)));
+        TemplateRun.of(
+            parts,
+            values,
+            budget,
+            (source, why) -> {
+              if (faults.size() < MOST_FAULTS || budget.isExhausted()) {
+                faults.add(fault(component, source, why));
+              }
+            });
     if (!faults.isEmpty()) {
       throw new InvalidSpecException(faults);
     }

@@ -23,24 +23,29 @@ import org.jspecify.annotations.Nullable;
 
 /** Fills a {@link Template} in, once. */
 final class TemplateRun {
-  /** Characters that it may make; each step counts as some, so that loops in loops end, too. */
-  private static final long MOST_WORK = 20_000_000;
-
+  /** What each step counts for, so that loops in loops end, too. */
   private static final int WORK_OF_STEP = 20;
+
+  /** The most characters that urlquery makes of one. */
+  private static final int URL_GROWTH = 9;
+
   private static final String OF_SERVICE =
       "a label, secret, config or variable that this service has";
 
   private final Template.Values values;
+  private final Template.Budget budget;
   private final BiConsumer<String, Mistake> mistakes;
   private final StringBuilder out = new StringBuilder();
 
   /** The variables of the blocks, the innermost first; the dot is one of them. */
   private final Deque<Map<String, Object>> scopes = new ArrayDeque<>();
 
-  private long work;
+  private @Nullable Map<String, String> labels;
 
-  private TemplateRun(Template.Values values, BiConsumer<String, Mistake> mistakes) {
+  private TemplateRun(
+      Template.Values values, Template.Budget budget, BiConsumer<String, Mistake> mistakes) {
     this.values = values;
+    this.budget = budget;
     this.mistakes = mistakes;
   }
 
@@ -49,8 +54,12 @@ final class TemplateRun {
    *
    * @param mistakes is told each action that has no value
    */
-  static String of(List<Part> parts, Template.Values values, BiConsumer<String, Mistake> mistakes) {
-    TemplateRun run = new TemplateRun(values, mistakes);
+  static String of(
+      List<Part> parts,
+      Template.Values values,
+      Template.Budget budget,
+      BiConsumer<String, Mistake> mistakes) {
+    TemplateRun run = new TemplateRun(values, budget, mistakes);
     run.scopes.push(new HashMap<>(Map.of(Reference.ROOT, new Group(""))));
     for (Part part : parts) {
       run.report(part);
@@ -61,7 +70,7 @@ final class TemplateRun {
   private void report(Part part) {
     if (part instanceof Text text) {
       out.append(text.text());
-    } else if (work <= MOST_WORK) {
+    } else if (!budget.isExhausted()) {
       int depth = scopes.size();
       try {
         run(part);
@@ -90,8 +99,7 @@ final class TemplateRun {
 
   private void run(Part part) {
     if (part instanceof Text text) {
-      work += text.text().length();
-      out.append(text.text());
+      write(text.text());
       return;
     }
     Action action = part instanceof Block block ? block.head() : (Action) part;
@@ -100,7 +108,7 @@ final class TemplateRun {
       if (part instanceof Block block) {
         run(block, value);
       } else if (action.variables().isEmpty()) {
-        out.append(TemplateFunctions.text(value));
+        write(TemplateFunctions.text(value));
       } else {
         set(action, 0, value);
       }
@@ -149,10 +157,20 @@ final class TemplateRun {
   }
 
   private void spend(long characters) {
-    work += WORK_OF_STEP + characters;
-    if (work > MOST_WORK) {
-      throw new Mistake("fewer loops in each other, and a shorter outcome");
+    budget.spend(WORK_OF_STEP + characters, 0);
+  }
+
+  private void write(String text) {
+    budget.spend(0, text.length());
+    out.append(text);
+  }
+
+  private Map<String, String> labels() {
+    if (labels == null) {
+      spend((long) WORK_OF_STEP * values.labels().size());
+      labels = new TreeMap<>(values.labels());
     }
+    return labels;
   }
 
   private Object value(Term term) {
@@ -172,8 +190,8 @@ final class TemplateRun {
   private Object field(Object of, String path) {
     if (path.isEmpty()) {
       return of;
-    } else if (of instanceof Map<?, ?> labels) {
-      return present(labels.get(path), "label " + path);
+    } else if (of instanceof Map<?, ?> map) {
+      return present(map.get(path), "label " + path);
     } else if (!(of instanceof Group group)) {
       throw Mistake.unknown();
     } else {
@@ -186,7 +204,7 @@ final class TemplateRun {
       return values.field(path);
     } else if ((path + ".").startsWith(Group.LABELS + ".")) {
       String key = path.substring(Math.min(path.length(), Group.LABELS.length() + 1));
-      return field(new TreeMap<>(values.labels()), key);
+      return field(labels(), key);
     } else if (Group.exists(path)) {
       return new Group(path);
     }
@@ -211,6 +229,8 @@ final class TemplateRun {
     application.arguments().forEach(each -> arguments.add(value(each)));
     if (name.equals("join") && !arguments.isEmpty()) {
       spend((long) arguments.size() * TemplateFunctions.text(arguments.get(0)).length());
+    } else if (name.equals("urlquery")) {
+      arguments.forEach(each -> spend((long) URL_GROWTH * TemplateFunctions.text(each).length()));
     }
     if (!TemplateFunctions.LOOK_UPS.contains(name)) {
       return TemplateFunctions.apply(name, arguments);

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * for all.
  */
 final class TaskGroup {
+  /** The depth of the spread tree; only a spec that an earlier version stored can have more. */
+  private static final int MOST_PREFERENCES = 1000;
+
   final ServiceUsage service;
   final long version;
   final ServiceSpec spec;
@@ -96,7 +99,11 @@ final class TaskGroup {
             .filter(mount -> mount.type() == MountType.CLUSTER)
             .toList();
     this.preferences =
-        spec.task().placement().preferences().stream().filter(SpreadPreference::hasEffect).toList();
+        spec.task().placement().preferences().stream()
+            .filter(SpreadPreference::hasEffect)
+            .distinct()
+            .limit(MOST_PREFERENCES)
+            .toList();
     this.keepsData = LocalData.isKept(spec);
     this.filters = filters;
     this.needs = needs;

@@ -22,6 +22,9 @@ final class TaskHostNames {
   private static final Pattern ALIKE =
       Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");
 
+  /** A name server expands the template for each task, so it spends little on each. */
+  private static final int MOST_WORK = 100_000;
+
   private TaskHostNames() {}
 
   /** The host name that a task is told, and the form that a container has of it. */
@@ -98,9 +101,15 @@ final class TaskHostNames {
             return null;
           }
         };
+    if (template.length() > MOST_WORK) {
+      return null;
+    }
     try {
       Template read = Template.of(template);
-      return read.calls().isEmpty() ? read.expand("task.container.hostname", values) : null;
+      return read.calls().isEmpty()
+          ? read.expand(
+              "task.container.hostname", values, new Template.Budget(MOST_WORK, MOST_WORK))
+          : null;
     } catch (InvalidSpecException noValue) {
       return null;
     }

@@ -28,7 +28,9 @@ import io.swarm4j.network.ports.PortConflicts;
 import io.swarm4j.orchestrator.DependencyCycle;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -45,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private final State state;
   private final Function<ContainerSpec, List<Fault>> unanswerable;
+  private final TemplateCheck templates;
   private final Map<String, ServiceSpec> together = new HashMap<>();
 
   /**
@@ -60,6 +63,7 @@ public final class Admission {
       Collection<ServiceSpec> together) {
     this.state = state;
     this.unanswerable = unanswerable;
+    this.templates = new TemplateCheck(state);
     together.forEach(spec -> this.together.put(key(spec.name()), spec));
   }
 
@@ -94,6 +98,9 @@ public final class Admission {
   }
 
   private Check references(ServiceSpec spec, @Nullable ServiceId self) {
+    Service present = self == null ? null : state.service(self);
+    ServiceSpec before = present == null ? null : present.spec();
+    SpecLimits.check(spec, before);
     Check check = Check.of("ServiceSpec");
     TaskSpec task = spec.task();
     for (int i = 0; i < task.networks().size(); i++) {
@@ -103,7 +110,7 @@ public final class Admission {
     unanswerable
         .apply(task.container())
         .forEach(fault -> check.addAll(List.of(fault.under("task.container"))));
-    check.addAll(TemplateCheck.faults(state, spec));
+    check.addAll(templates.faults(spec, before));
     JobSchedule schedule = spec.effectiveJob().schedule();
     if (schedule != null) {
       check.addAll(CronCalendar.faults(schedule, state.cluster().featureLevel()));
@@ -114,9 +121,7 @@ public final class Admission {
     labels(spec, MovePolicy::of, check);
     dependencies(spec, check);
     size(spec, self, check);
-    Service present = self == null ? null : state.service(self);
-    new QuotaCheck(state, together.values())
-        .check(check, spec, present == null ? null : present.spec());
+    new QuotaCheck(state, together.values()).check(check, spec, before);
     return check;
   }
 
@@ -185,14 +190,7 @@ public final class Admission {
     if (dependencies.isEmpty()) {
       return;
     }
-    Map<String, List<String>> waits = new HashMap<>();
-    for (Service service : state.services()) {
-      if (!service.isRemoved()) {
-        waits.put(key(service.name()), dependenciesOf(service.spec()));
-      }
-    }
-    together.forEach((name, other) -> waits.put(name, dependenciesOf(other)));
-    waits.put(key(spec.name()), dependenciesOf(spec));
+    Map<String, List<String>> waits = reachable(spec);
     for (int i = 0; i < dependencies.size(); i++) {
       String wanted = dependencies.get(i).service();
       check.that(
@@ -209,6 +207,25 @@ public final class Admission {
         "task.dependsOn",
         String.join(" -> ", cycle),
         "services that do not wait for each other; leave out one of these");
+  }
+
+  /** The dependencies of a service and of all that it waits for, directly or not, by name. */
+  private Map<String, List<String>> reachable(ServiceSpec spec) {
+    Map<String, List<String>> waits = new HashMap<>(Map.of(key(spec.name()), dependenciesOf(spec)));
+    Deque<String> open = new ArrayDeque<>(dependenciesOf(spec));
+    while (!open.isEmpty()) {
+      String name = open.remove();
+      if (!waits.containsKey(name)) {
+        Service stored = state.serviceNamed(name);
+        ServiceSpec other = together.getOrDefault(name, stored == null ? null : stored.spec());
+        if (other != null) {
+          List<String> next = dependenciesOf(other);
+          waits.put(name, next);
+          open.addAll(next);
+        }
+      }
+    }
+    return waits;
   }
 
   private static List<String> dependenciesOf(ServiceSpec spec) {

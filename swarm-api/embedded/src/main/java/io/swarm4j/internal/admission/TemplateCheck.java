@@ -2,32 +2,57 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Template;
+import io.swarm4j.model.Template.Budget;
 import io.swarm4j.model.Template.Call;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what could not be filled in, before a service is stored that has it. */
+/**
+ * Finds templates that could not be filled in, before a service is stored that has them. One
+ * instance serves one request.
+ */
 public final class TemplateCheck {
-  private final ServiceSpec spec;
-  private final List<Fault> faults = new ArrayList<>();
+  /**
+   * What a manager spends on trial expansions for all services of a request. The nodes enforce the
+   * budget for the services that come later.
+   */
+  private static final long TRIAL_WORK = 5L * Budget.WORK;
 
-  private TemplateCheck(ServiceSpec spec) {
-    this.spec = spec;
+  private static final int MOST_FAULTS = 100;
+  private static final int MOST_LABELS_SHOWN = 20;
+
+  private final State state;
+  private final IdentityHashMap<VersionedPayload, Template> parsed = new IdentityHashMap<>();
+  private long trialWork;
+
+  TemplateCheck(State state) {
+    this.state = state;
   }
 
-  /** All that is wrong with the templates of a service and of the payloads that it uses. */
-  static List<Fault> faults(State state, ServiceSpec spec) {
-    TemplateCheck check = new TemplateCheck(spec);
+  /**
+   * All that is wrong with the templates of a service and of the payloads that it uses.
+   *
+   * @param present the service's spec so far; null for a new service
+   */
+  List<Fault> faults(ServiceSpec spec, @Nullable ServiceSpec present) {
     ContainerSpec container = spec.task().container();
+    boolean unchanged = present != null && templatesOf(present).equals(templatesOf(spec));
+    OfService check = new OfService(spec, !unchanged && trialWork < TRIAL_WORK);
     container.env().forEach((name, value) -> check.text("task.container.env." + name, value));
     check.text("task.container.hostname", container.hostname());
     for (Mount mount : container.mounts()) {
@@ -44,52 +69,122 @@ public final class TemplateCheck {
             "task.container."
                 + (reference.isSecret() ? "secrets." : "configs.")
                 + reference.target(),
-            read(payload));
+            () -> parsed.computeIfAbsent(payload, TemplateCheck::read));
       }
     }
+    trialWork += check.budget.spent();
     return check.faults;
+  }
+
+  /** What the cost of a service's templates depends on. */
+  private static List<?> templatesOf(ServiceSpec spec) {
+    ContainerSpec container = spec.task().container();
+    return Arrays.asList(
+        container.env(),
+        container.hostname(),
+        container.mounts(),
+        container.payloads(),
+        spec.labels());
   }
 
   /** The template that a payload is. */
   static Template read(VersionedPayload payload) {
-    String text = new String(payload.data().bytes(), StandardCharsets.UTF_8);
+    String text = text(payload);
     return payload.which().secret() ? Template.ofSecret(text) : Template.of(text);
   }
 
-  private void text(String path, @Nullable String text) {
-    if (text != null && text.contains("{{")) {
-      template(path, Template.of(text));
-    }
+  private static String text(VersionedPayload payload) {
+    return new String(payload.data().bytes(), StandardCharsets.UTF_8);
   }
 
-  private void template(String path, Template template) {
-    faults.addAll(template.faults(path));
-    for (String label : template.labels()) {
-      if (!spec.labels().containsKey(label)) {
-        missing(path, "label " + label, "a label of the service; it has " + spec.labels().keySet());
+  /** The check of one service, and the sample values for the trial expansion of its templates. */
+  private final class OfService implements Template.Values {
+    private final ServiceSpec spec;
+    private final boolean tries;
+    private final Map<Call, PayloadReference> granted = new HashMap<>();
+    private final Budget budget = new Budget(Budget.WORK, Budget.OUTPUT);
+    private final List<Fault> faults = new ArrayList<>();
+
+    OfService(ServiceSpec spec, boolean tries) {
+      this.spec = spec;
+      this.tries = tries;
+      for (PayloadReference each : spec.task().container().payloads()) {
+        granted.put(new Call(each.isSecret() ? "secret" : "config", each.file().name()), each);
       }
     }
-    for (Call call : template.calls()) {
-      if (!has(call)) {
-        missing(
-            path,
-            call.function() + " \"" + call.argument() + "\"",
-            "the target of a " + call.function() + " that the service is granted");
+
+    void text(String path, @Nullable String text) {
+      if (text != null && text.contains("{{")) {
+        // Braces that are never closed are more likely a part of a password than a placeholder.
+        boolean closed = text.indexOf("}}", text.lastIndexOf("{{")) >= 0;
+        template(path, () -> closed ? Template.of(text) : Template.ofSecret(text));
       }
     }
-  }
 
-  private void missing(String path, String value, String accepted) {
-    faults.add(new Fault(Fault.Code.UNKNOWN_REFERENCE, path, value, accepted));
-  }
-
-  private boolean has(Call call) {
-    ContainerSpec container = spec.task().container();
-    if (call.function().equals("env")) {
-      return true; // or else it is empty
+    void template(String path, Supplier<Template> reader) {
+      if (budget.isExhausted() || faults.size() >= MOST_FAULTS) {
+        return;
+      }
+      Template template = reader.get();
+      faults.addAll(template.faults(path));
+      for (String label : template.labels()) {
+        if (!spec.labels().containsKey(label)) {
+          List<String> some = spec.labels().keySet().stream().limit(MOST_LABELS_SHOWN).toList();
+          missing(path, "label " + label, "a label of the service; it has " + some);
+        }
+      }
+      for (Call call : template.calls()) {
+        if (!call.function().equals("env") && !granted.containsKey(call)) {
+          missing(
+              path,
+              call.function() + " \"" + call.argument() + "\"",
+              "the target of a " + call.function() + " that the service is granted");
+        }
+      }
+      if (tries) {
+        tryOut(path, template);
+      }
     }
-    boolean secret = call.function().equals("secret");
-    return container.payloads().stream()
-        .anyMatch(each -> each.isSecret() == secret && each.file().name().equals(call.argument()));
+
+    private void missing(String path, String value, String accepted) {
+      if (faults.size() < MOST_FAULTS) {
+        faults.add(new Fault(Fault.Code.UNKNOWN_REFERENCE, path, value, accepted));
+      }
+    }
+
+    /** Only the budget counts: other mistakes may be due to the sample values. */
+    private void tryOut(String path, Template template) {
+      try {
+        template.expand(path, this, budget);
+      } catch (InvalidSpecException refused) {
+        if (budget.isExhausted()) {
+          faults.add(refused.faults().get(refused.faults().size() - 1));
+        }
+      }
+    }
+
+    @Override
+    public String field(String name) {
+      return name.equals("Service.Name") ? spec.name() : "1";
+    }
+
+    @Override
+    public Map<String, String> labels() {
+      return spec.labels();
+    }
+
+    /** The outcome of the check must not depend on the content of a secret. */
+    @Override
+    public @Nullable String call(Call call) {
+      PayloadReference reference = granted.get(call);
+      VersionedPayload payload =
+          reference == null ? null : VersionedNames.payload(state, reference);
+      if (payload == null) {
+        return call.function().equals("env")
+            ? spec.task().container().env().get(call.argument())
+            : null;
+      }
+      return payload.which().secret() ? "1" : TemplateCheck.text(payload);
+    }
   }
 }

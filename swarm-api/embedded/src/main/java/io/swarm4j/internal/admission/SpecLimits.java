@@ -1,0 +1,61 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Check;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.Placement;
+import io.swarm4j.model.ServiceSpec;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Bounds the lists of a spec that cause work for a manager. They are checked on admission and not
+ * by the model, because a stored spec may exceed them: it still opens, and may stay as large.
+ */
+final class SpecLimits {
+  static final int MOST_ENTRIES = 1000;
+
+  private record Limit(String path, String entries, ToIntFunction<ServiceSpec> count) {}
+
+  private static final List<Limit> LIMITS =
+      List.of(
+          new Limit("task.placement", "placement rules", spec -> rules(spec.task().placement())),
+          new Limit("task.dependsOn", "dependencies", spec -> spec.task().dependsOn().size()),
+          new Limit("job.schedule.cron", "entries", SpecLimits::scheduleEntries));
+
+  private SpecLimits() {}
+
+  /**
+   * Refuses a spec beyond a limit.
+   *
+   * @param present the service's spec so far; null for a new service
+   */
+  static void check(ServiceSpec spec, @Nullable ServiceSpec present) {
+    Check check = Check.of("ServiceSpec");
+    for (Limit limit : LIMITS) {
+      int count = limit.count.applyAsInt(spec);
+      if (count > MOST_ENTRIES && (present == null || count > limit.count.applyAsInt(present))) {
+        check.that(
+            false,
+            limit.path,
+            count + " " + limit.entries,
+            "at most " + MOST_ENTRIES + " " + limit.entries + " for one service");
+      }
+    }
+    check.orThrow();
+  }
+
+  private static int rules(Placement placement) {
+    return placement.constraints().size()
+        + placement.preferences().size()
+        + placement.platforms().size()
+        + placement.affinities().size()
+        + placement.topology().size()
+        + placement.wishes().size();
+  }
+
+  private static int scheduleEntries(ServiceSpec spec) {
+    JobSchedule schedule = spec.effectiveJob().schedule();
+    return schedule == null ? 0 : CronExpression.entries(schedule.cron());
+  }
+}
