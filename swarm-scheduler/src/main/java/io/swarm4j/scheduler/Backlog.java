@@ -7,12 +7,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * What is left to do: groups with tasks to place, tasks to confirm, tasks to be told why they wait.
  */
 final class Backlog implements ClusterModel.Listener {
-  /** Groups that may find a node, in the order in which they are served. */
-  final ArrayDeque<WaitingTasks> queue = new ArrayDeque<>();
+  /** Groups that may find a node, by priority, in the order in which they are served. */
+  private final TreeMap<Integer, ArrayDeque<WaitingTasks>> queues = new TreeMap<>();
 
   /** Groups some of whose tasks do not know yet why they wait. */
   final ArrayDeque<WaitingTasks> telling = new ArrayDeque<>();
@@ -31,13 +31,21 @@ final class Backlog implements ClusterModel.Listener {
 
   private final Set<WaitingTasks> assessed = new LinkedHashSet<>();
 
+  /** Those of them for which it matters how much room a node has. */
+  private final Set<WaitingTasks> needRoom = new LinkedHashSet<>();
+
   /** The tasks that their node did not take. */
   private final Map<NodeId, Set<TaskId>> refused = new LinkedHashMap<>();
 
-  private final Map<TaskId, Held> held = new LinkedHashMap<>();
+  /** Those of them that rules may let in later. */
+  private final Map<TaskGroup, Map<TaskId, Held>> held = new LinkedHashMap<>();
 
-  /** Whether there was a group with a priority. */
-  private boolean isPrioritized;
+  /** What has changed since the last look by rules, so that it need not visit all that wait. */
+  private final Set<ServiceUsage> moved = new LinkedHashSet<>();
+
+  private final Set<TaskGroup> concerned = new LinkedHashSet<>();
+  private long nodeChangesSeen;
+  private long tickets;
 
   /** Whether tasks that were refused have returned to {@link #bound} since it was sorted. */
   private boolean hasBoundAgain;
@@ -48,7 +56,7 @@ final class Backlog implements ClusterModel.Listener {
   private @Nullable ClusterModel model;
 
   /** A task whose node does not take it in a situation that other tasks may change. */
-  private record Held(TaskGroup group, long situation) {}
+  private record Held(TaskId task, long situation, long ticket) {}
 
   void attach(ClusterModel newModel) {
     model = newModel;
@@ -62,7 +70,7 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   boolean isEmpty() {
-    return queue.isEmpty() && telling.isEmpty() && bound.isEmpty();
+    return queues.isEmpty() && telling.isEmpty() && bound.isEmpty();
   }
 
   @Override
@@ -111,8 +119,23 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
+  @Override
+  public void moved(ServiceUsage service) {
+    if (!assessed.isEmpty() || !held.isEmpty()) {
+      moved.add(service);
+    }
+  }
+
+  @Override
+  public void rulesChanged(TaskGroup group) {
+    if (group.waiting != null || held.containsKey(group)) {
+      concerned.add(group);
+    }
+  }
+
   /** Lets those that wait look at the nodes that changed for the better. */
   void lookAgain() {
+    Set<WaitingTasks> lookers = haveNodesChanged() ? assessed : needRoom;
     lookAgainByRules();
     if (easedCount == 0) {
       return;
@@ -126,10 +149,9 @@ final class Backlog implements ClusterModel.Listener {
       }
     }
     if (easedCount > model().nodes.slotCount() / 2) {
-      assessed.forEach(this::startAfresh);
-      assessed.clear();
+      List.copyOf(lookers).forEach(this::startAfresh);
     }
-    for (WaitingTasks waiting : assessed) {
+    for (WaitingTasks waiting : lookers) {
       for (int i = 0; i < easedCount; i++) {
         waiting.reassess(model().checks, eased[i]);
       }
@@ -147,29 +169,54 @@ final class Backlog implements ClusterModel.Listener {
    * there is more to do now.
    */
   boolean lookAgainByRules() {
-    boolean found = false;
-    for (Iterator<WaitingTasks> each = assessed.iterator(); each.hasNext(); ) {
-      WaitingTasks waiting = each.next();
-      if (waiting.situation != model().situationOf(waiting.group)) {
-        each.remove();
-        startAfresh(waiting);
-        found = true;
+    moved.forEach(service -> model().rules.forEachConcerned(service, this::rulesChanged));
+    moved.clear();
+    if (haveNodesChanged()) {
+      nodeChangesSeen = model().nodes.natureChanges.end();
+      assessed.forEach(waiting -> concerned.add(waiting.group));
+      concerned.addAll(held.keySet());
+    }
+    if (concerned.isEmpty()) {
+      return false;
+    }
+    List<WaitingTasks> groups = new ArrayList<>();
+    List<Held> tasks = new ArrayList<>();
+    for (TaskGroup group : concerned) {
+      long situation = model().situationOf(group);
+      WaitingTasks waiting = group.waiting;
+      if (waiting != null && waiting.situation != situation && assessed.contains(waiting)) {
+        groups.add(waiting);
+      }
+      release(group, situation, tasks);
+    }
+    concerned.clear();
+    groups.sort(Comparator.comparingLong(waiting -> waiting.ticket));
+    groups.forEach(this::startAfresh);
+    tasks.sort(Comparator.comparingLong(Held::ticket));
+    tasks.forEach(one -> bound.add(one.task));
+    hasBoundAgain |= !tasks.isEmpty();
+    return !groups.isEmpty() || !tasks.isEmpty();
+  }
+
+  private boolean haveNodesChanged() {
+    return nodeChangesSeen != model().nodes.natureChanges.end();
+  }
+
+  /** Takes out the tasks of a group that were refused in another situation. */
+  private void release(TaskGroup group, long situation, List<Held> released) {
+    Map<TaskId, Held> tasks = held.get(group);
+    if (tasks != null) {
+      tasks.values().removeIf(one -> one.situation != situation && released.add(one));
+      if (tasks.isEmpty()) {
+        held.remove(group);
       }
     }
-    for (Iterator<Map.Entry<TaskId, Held>> each = held.entrySet().iterator(); each.hasNext(); ) {
-      Map.Entry<TaskId, Held> one = each.next();
-      if (one.getValue().situation != model().situationOf(one.getValue().group)) {
-        each.remove();
-        bound.add(one.getKey());
-        hasBoundAgain = true;
-        found = true;
-      }
-    }
-    return found;
   }
 
   /** So many nodes changed that to place the tasks as if they were new asks fewer of them twice. */
   private void startAfresh(WaitingTasks waiting) {
+    assessed.remove(waiting);
+    needRoom.remove(waiting);
     waiting.forgetVerdicts();
     enqueue(waiting);
   }
@@ -177,8 +224,7 @@ final class Backlog implements ClusterModel.Listener {
   private void enqueue(WaitingTasks waiting) {
     if (!waiting.isQueued) {
       waiting.isQueued = true;
-      queue.add(waiting);
-      isPrioritized |= waiting.group.priority != 0;
+      queues.computeIfAbsent(waiting.group.priority, any -> new ArrayDeque<>()).add(waiting);
     }
   }
 
@@ -189,15 +235,17 @@ final class Backlog implements ClusterModel.Listener {
     }
   }
 
+  boolean hasQueued() {
+    return !queues.isEmpty();
+  }
+
   /** The group that is to be served next: of those with the highest priority the first. */
   WaitingTasks next() {
-    if (isPrioritized) {
-      List<WaitingTasks> inOrder = new ArrayList<>(queue);
-      inOrder.sort(Comparator.comparingInt(waiting -> -waiting.group.priority));
-      queue.clear();
-      queue.addAll(inOrder);
-    }
-    return queue.element();
+    return firstQueue().element();
+  }
+
+  private ArrayDeque<WaitingTasks> firstQueue() {
+    return queues.lastEntry().getValue();
   }
 
   /** Where tasks have waited for room on their nodes, lets the most important come first. */
@@ -213,18 +261,20 @@ final class Backlog implements ClusterModel.Listener {
 
   /** Whether a group with a higher priority is to be served. */
   boolean hasMoreImportantThan(int priority) {
-    return (isPrioritized || priority < 0)
-        && queue.stream().anyMatch(waiting -> waiting.group.priority > priority);
+    return !queues.isEmpty() && queues.lastKey() > priority;
   }
 
   /** The first group could not be served to its end; others come first now. */
   void postpone() {
-    queue.add(queue.remove());
+    firstQueue().add(firstQueue().remove());
   }
 
   /** The first group needs no more nodes, or there are none for it. */
   void served() {
-    WaitingTasks waiting = queue.remove();
+    WaitingTasks waiting = firstQueue().remove();
+    if (firstQueue().isEmpty()) {
+      queues.pollLastEntry();
+    }
     waiting.isQueued = false;
     if (forgetIfDone(waiting)) {
       return;
@@ -234,7 +284,12 @@ final class Backlog implements ClusterModel.Listener {
       waiting.close(model().checks);
     } else {
       waiting.assess(model().checks, model().nodes.slotCount());
-      assessed.add(waiting);
+      if (assessed.add(waiting)) {
+        waiting.ticket = tickets++;
+      }
+      if (waiting.group.needsRoom()) {
+        needRoom.add(waiting);
+      }
     }
     waiting.situation = model().situationOf(waiting.group);
     if (waiting.refresh()) {
@@ -250,7 +305,8 @@ final class Backlog implements ClusterModel.Listener {
   /** A task's node does not take it now. */
   void refused(Task task, NodeId node, TaskGroup group) {
     if (group.rules != null) {
-      held.put(task.id(), new Held(group, model().situationOf(group)));
+      held.computeIfAbsent(group, any -> new LinkedHashMap<>())
+          .put(task.id(), new Held(task.id(), model().situationOf(group), tickets++));
     }
     refused.computeIfAbsent(node, any -> new LinkedHashSet<>()).add(task.id());
   }
@@ -260,6 +316,7 @@ final class Backlog implements ClusterModel.Listener {
       return false;
     }
     assessed.remove(waiting);
+    needRoom.remove(waiting);
     if (waiting.group.waiting == waiting) {
       waiting.group.waiting = null;
     }

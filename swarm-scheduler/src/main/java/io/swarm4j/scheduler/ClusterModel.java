@@ -40,6 +40,7 @@ final class ClusterModel {
 
   final NodeTable nodes;
   final Checks checks;
+  final RuleBook rules;
   private final Extensions extensions;
   private final Listener listener;
   private final Strategy strategy;
@@ -47,7 +48,6 @@ final class ClusterModel {
   private final LevelFill levelFill;
   private final Map<ServiceId, ServiceUsage> services = new HashMap<>();
   private final Map<String, Topology> topologies = new HashMap<>();
-  private final RuleBook rules;
   private final GroupSets sets = new GroupSets();
   private final TaskIndex index = new TaskIndex();
   private List<GenericResource> chosen = List.of();
@@ -69,13 +69,19 @@ final class ClusterModel {
 
     /** A node may take tasks now that it did not take before. */
     default void eased(int slot) {}
+
+    /** A task of a service was placed or is no longer wanted, in a swarm with rules. */
+    default void moved(ServiceUsage service) {}
+
+    /** A group has other rules now. */
+    default void rulesChanged(TaskGroup group) {}
   }
 
   private record Reservation(long cpu, long memory) {}
 
   ClusterModel(PlacementOptions options, long seed, Listener listener) {
     this.nodes = new NodeTable(seed);
-    this.rules = new RuleBook(this, nodes, this::topology);
+    this.rules = new RuleBook(this, nodes, this::topology, listener);
     this.extensions = new Extensions(options);
     this.checks = new Checks(this, nodes, extensions, options.volumes());
     this.listener = listener;
@@ -212,13 +218,20 @@ final class ClusterModel {
   private void countUp(TaskGroup group, int slot) {
     nodes.countUp(slot);
     group.service.countUp(slot);
-    group.service.moves++;
+    moved(group.service);
   }
 
   private void countDown(TaskGroup group, int slot) {
     nodes.countDown(slot);
     group.service.countDown(slot);
-    group.service.moves++;
+    moved(group.service);
+  }
+
+  private void moved(ServiceUsage service) {
+    service.moves++;
+    if (!rules.isEmpty()) {
+      listener.moved(service);
+    }
   }
 
   /**
@@ -263,8 +276,8 @@ final class ClusterModel {
       group.rules = null;
       return null;
     }
-    if (group.rulesEdition != rules.edition()) {
-      group.rulesEdition = rules.edition();
+    if (group.rulesRead != group.rulesEdition) {
+      group.rulesRead = group.rulesEdition;
       group.rules = rules.rulesFor(group);
     }
     if (group.rules != null) {
@@ -279,7 +292,7 @@ final class ClusterModel {
     Rules ofGroup = group.rules;
     return ofGroup == null
         ? 0
-        : (rules.edition() << EDITION_SHIFT) + ofGroup.moves() + nodes.natureChanges.end();
+        : (group.rulesEdition << EDITION_SHIFT) + ofGroup.moves() + nodes.natureChanges.end();
   }
 
   /** Accounts for one more task of the group on a node, whichever it will be. */
@@ -386,7 +399,7 @@ final class ClusterModel {
     return group;
   }
 
-  private void dropIfUnused(TaskGroup group) {
+  void dropIfUnused(TaskGroup group) {
     boolean failing = group.failures != null && !group.failures.isEmpty() && isNewest(group);
     if (group.users > 0 || failing || !group.service.groups.remove(group)) {
       return;

@@ -37,7 +37,11 @@ final class Explainer {
         explainer.ask(slot);
       }
     }
-    return explainer.explanation(task, bound == null);
+    Explanation explanation = explainer.explanation(task, bound == null);
+    if (SchedulingState.of(task) == SchedulingState.NONE) {
+      model.dropIfUnused(group); // the rules of a task that has ended must not bind others
+    }
+    return explanation;
   }
 
   private void ask(int slot) {

@@ -4,6 +4,7 @@ import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Affinity.Kind;
 import io.swarm4j.model.Placement;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -11,25 +12,37 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Which services have rules for which others, by name. */
+/**
+ * Which services have rules for which others, by name. A change touches only the groups that it
+ * concerns, so its cost does not depend on how many other services have rules.
+ */
 final class RuleBook {
   private final ClusterModel model;
   private final NodeTable nodes;
   private final Function<String, Topology> topologies;
-  private final Map<String, ServiceUsage> services = new HashMap<>();
-  private final Map<String, List<TaskGroup>> interested = new HashMap<>();
+  private final ClusterModel.Listener listener;
+
+  /** The groups of the services with a name, oldest first. */
+  private final Map<String, List<TaskGroup>> named = new HashMap<>();
+
+  /** The groups whose rules mention a name. */
+  private final Map<String, Set<TaskGroup>> interested = new HashMap<>();
+
   private int ruled;
 
-  /** Rises when a service comes or goes that a rule is about, or a rule does. */
-  private long edition;
-
-  RuleBook(ClusterModel model, NodeTable nodes, Function<String, Topology> topologies) {
+  RuleBook(
+      ClusterModel model,
+      NodeTable nodes,
+      Function<String, Topology> topologies,
+      ClusterModel.Listener listener) {
     this.model = model;
     this.nodes = nodes;
     this.topologies = topologies;
+    this.listener = listener;
   }
 
   /** Whether there is no rule at all, as in most swarms. */
@@ -37,43 +50,100 @@ final class RuleBook {
     return ruled == 0;
   }
 
-  long edition() {
-    return edition;
-  }
-
   void add(TaskGroup group) {
-    String name = key(group.spec.name());
-    if (services.put(name, group.service) != group.service && interested.containsKey(name)) {
-      edition++;
-    }
+    String name = nameOf(group);
+    ServiceUsage before = service(name);
+    named.computeIfAbsent(name, any -> new ArrayList<>(1)).add(group);
     Placement placement = group.spec.task().placement();
-    if (placement.hasRules()) {
-      ruled++;
-      edition++;
-      for (String other : mentioned(placement)) {
-        interested.computeIfAbsent(other, any -> new ArrayList<>(1)).add(group);
-      }
-    }
-  }
-
-  void drop(TaskGroup group) {
-    String name = key(group.spec.name());
-    if (group.service.groups.isEmpty()
-        && services.remove(name, group.service)
-        && interested.containsKey(name)) {
-      edition++;
-    }
-    Placement placement = group.spec.task().placement();
-    if (placement.hasRules()) {
-      ruled--;
-      edition++;
-      for (String other : mentioned(placement)) {
-        List<TaskGroup> groups = interested.get(other);
-        if (groups != null && groups.remove(group) && groups.isEmpty()) {
-          interested.remove(other);
+    ruled += placement.hasRules() ? 1 : 0;
+    for (String other : mentioned(placement)) {
+      interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
+      for (TaskGroup target : named(other)) {
+        target.rulesEdition++;
+        if (group.service.counts.size() > 0) { // else the rule has no effect until a task is placed
+          listener.rulesChanged(target);
         }
       }
     }
+    invalidateTowards(group, before);
+  }
+
+  void drop(TaskGroup group) {
+    String name = nameOf(group);
+    ServiceUsage before = service(name);
+    named.computeIfPresent(name, (any, groups) -> without(groups, group));
+    Placement placement = group.spec.task().placement();
+    ruled -= placement.hasRules() ? 1 : 0;
+    for (String other : mentioned(placement)) {
+      interested.computeIfPresent(other, (any, groups) -> without(groups, group));
+      named(other).forEach(this::invalidate);
+    }
+    invalidate(group);
+    invalidateTowards(group, before);
+  }
+
+  private static <C extends Collection<TaskGroup>> @Nullable C without(C groups, TaskGroup group) {
+    groups.remove(group);
+    return groups.isEmpty() ? null : groups;
+  }
+
+  /**
+   * Invalidates the rules towards the service of a group that came or went.
+   *
+   * @param before the service that had its name until now
+   */
+  private void invalidateTowards(TaskGroup group, @Nullable ServiceUsage before) {
+    String name = nameOf(group);
+    boolean replaced = service(name) != before;
+    if (replaced) {
+      interestedIn(name).forEach(this::invalidate);
+    }
+    if (replaced || mustBeNear(group) || named(name).stream().anyMatch(RuleBook::mustBeNear)) {
+      nearTo(name).forEach(follower -> named(follower).forEach(this::invalidate));
+    }
+  }
+
+  private void invalidate(TaskGroup group) {
+    group.rulesEdition++;
+    listener.rulesChanged(group);
+  }
+
+  /** Names all groups whose rules may depend on where the tasks of a service are. */
+  void forEachConcerned(ServiceUsage service, Consumer<TaskGroup> receiver) {
+    for (TaskGroup group : service.groups) {
+      receiver.accept(group);
+      interestedIn(nameOf(group)).forEach(receiver);
+      mentioned(group.spec.task().placement()).forEach(other -> named(other).forEach(receiver));
+      if (mustBeNear(group)) {
+        nearTo(nameOf(group)).forEach(follower -> named(follower).forEach(receiver));
+      }
+    }
+  }
+
+  private List<TaskGroup> named(String name) {
+    return named.getOrDefault(name, List.of());
+  }
+
+  private Set<TaskGroup> interestedIn(String name) {
+    return interested.getOrDefault(name, Set.of());
+  }
+
+  /** The service with a name; the newer one while the tasks of a removed one still end. */
+  private @Nullable ServiceUsage service(String name) {
+    List<TaskGroup> groups = named(name);
+    return groups.isEmpty() ? null : groups.get(groups.size() - 1).service;
+  }
+
+  private static String nameOf(TaskGroup group) {
+    return key(group.spec.name());
+  }
+
+  private static boolean mustBeNear(TaskGroup group) {
+    return group.spec.task().placement().affinities().stream().anyMatch(RuleBook::isRequiredNear);
+  }
+
+  private static boolean isRequiredNear(Affinity affinity) {
+    return affinity.kind() == Kind.NEAR && affinity.isRequired();
   }
 
   private static Set<String> mentioned(Placement placement) {
@@ -88,20 +158,22 @@ final class RuleBook {
 
   /** The rules for a group; null if there are none. */
   @Nullable Rules rulesFor(TaskGroup group) {
-    String name = key(group.spec.name());
+    String name = nameOf(group);
     Placement placement = group.spec.task().placement();
-    List<TaskGroup> others = interested.getOrDefault(name, List.of());
+    Set<TaskGroup> others = interestedIn(name);
     if (!placement.hasRules() && others.isEmpty()) {
       return null;
     }
     List<Rule> rules = new ArrayList<>();
     Set<ServiceUsage> involved = new LinkedHashSet<>(Set.of(group.service));
+    Set<ServiceUsage> cycle = cycleOf(group);
+    involved.addAll(cycle);
     for (Affinity affinity : placement.affinities()) {
-      ServiceUsage other = services.get(key(affinity.service()));
+      ServiceUsage other = service(key(affinity.service()));
       if (other != null) {
         involved.add(other);
       }
-      Rule rule = own(group, affinity, other);
+      Rule rule = own(group, affinity, other, cycle);
       if (rule != null) {
         rules.add(rule);
       }
@@ -124,10 +196,11 @@ final class RuleBook {
             .forEach(affinity -> rules.add(ofOther(group, affinity, other)));
       }
     }
-    return new Rules(rules, List.copyOf(involved));
+    return new Rules(rules, List.copyOf(involved), !cycle.isEmpty());
   }
 
-  private @Nullable Rule own(TaskGroup group, Affinity affinity, @Nullable ServiceUsage other) {
+  private @Nullable Rule own(
+      TaskGroup group, Affinity affinity, @Nullable ServiceUsage other, Set<ServiceUsage> cycle) {
     boolean isOwn = other == group.service;
     if (affinity.kind() == Kind.APART) {
       return other == null
@@ -138,8 +211,8 @@ final class RuleBook {
     ServiceUsage target =
         other == null ? new ServiceUsage(group.service.id, nodes) : other; // no task of it yet
     AffinityGroup affinityGroup =
-        affinity.isRequired() && other != null && nearBy(other).contains(group.service)
-            ? affinityGroup(group, affinity.attribute())
+        affinity.isRequired() && other != null && cycle.contains(other)
+            ? affinityGroup(group, affinity.attribute(), cycle)
             : null;
     return new Rule.Near(
         affinity.weight(),
@@ -149,11 +222,11 @@ final class RuleBook {
         affinityGroup);
   }
 
-  private AffinityGroup affinityGroup(TaskGroup group, String attribute) {
+  private AffinityGroup affinityGroup(TaskGroup group, String attribute, Set<ServiceUsage> cycle) {
     AffinityGroup affinityGroup =
         new AffinityGroup(model, group, presence(group.service, attribute));
-    for (ServiceUsage member : nearBy(group.service)) {
-      if (member != group.service && nearBy(member).contains(group.service)) {
+    for (ServiceUsage member : cycle) {
+      if (member != group.service) {
         affinityGroup.add(presence(member, attribute), member.groups.get(member.groups.size() - 1));
       }
     }
@@ -173,6 +246,38 @@ final class RuleBook {
     return service.presence(topologies.apply(attribute));
   }
 
+  /** Services that a group must be near and that must be near it, be it by way of others. */
+  private Set<ServiceUsage> cycleOf(TaskGroup group) {
+    String name = nameOf(group);
+    Set<String> followers =
+        mustBeNear(group) && service(name) == group.service ? nearTo(name) : Set.of();
+    if (!followers.contains(name)) {
+      return Set.of();
+    }
+    Set<ServiceUsage> cycle = nearBy(group.service);
+    cycle.removeIf(member -> !followers.contains(nameOf(member.groups.get(0))));
+    return cycle;
+  }
+
+  /** The names of the services that must be near a service, be it by way of others. */
+  private Set<String> nearTo(String name) {
+    Set<String> found = new LinkedHashSet<>();
+    List<String> open = new ArrayList<>(List.of(name));
+    while (!open.isEmpty()) {
+      String target = open.remove(open.size() - 1);
+      for (TaskGroup group : interestedIn(target)) {
+        for (Affinity affinity : group.spec.task().placement().affinities()) {
+          if (isRequiredNear(affinity)
+              && affinity.service().equalsIgnoreCase(target)
+              && found.add(nameOf(group))) {
+            open.add(nameOf(group));
+          }
+        }
+      }
+    }
+    return found;
+  }
+
   /** Services that the tasks of a service must be near, be it by way of others. */
   private Set<ServiceUsage> nearBy(ServiceUsage service) {
     Set<ServiceUsage> found = new LinkedHashSet<>();
@@ -180,11 +285,8 @@ final class RuleBook {
     while (!open.isEmpty()) {
       for (TaskGroup group : open.remove(open.size() - 1).groups) {
         for (Affinity affinity : group.spec.task().placement().affinities()) {
-          ServiceUsage next = services.get(key(affinity.service()));
-          if (affinity.kind() == Kind.NEAR
-              && affinity.isRequired()
-              && next != null
-              && found.add(next)) {
+          ServiceUsage next = service(key(affinity.service()));
+          if (isRequiredNear(affinity) && next != null && found.add(next)) {
             open.add(next);
           }
         }

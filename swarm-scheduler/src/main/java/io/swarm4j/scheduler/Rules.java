@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  * only, the shared ones for all nodes with the same value of an attribute, or for all nodes.
  */
 final class Rules {
+  /** Whether the group and other services must be near each other, and so need room together. */
+  final boolean inAffinityGroup;
+
   private final List<Rule> all;
   private final List<ServiceUsage> involved;
   private final List<Rule> musts = new ArrayList<>();
@@ -24,7 +27,8 @@ final class Rules {
   /**
    * @param involved the services whose tasks matter
    */
-  Rules(List<Rule> all, List<ServiceUsage> involved) {
+  Rules(List<Rule> all, List<ServiceUsage> involved, boolean inAffinityGroup) {
+    this.inAffinityGroup = inAffinityGroup;
     this.all = all;
     this.involved = involved;
   }

@@ -60,7 +60,7 @@ final class SchedulingTurns {
       confirm(backlog.bound.remove(), tx);
     }
     do {
-      while (!backlog.queue.isEmpty() && !tx.isFull()) {
+      while (backlog.hasQueued() && !tx.isFull()) {
         place(backlog.next(), tx);
       }
     } while (backlog.lookAgainByRules() && !tx.isFull());

@@ -62,10 +62,14 @@ final class TaskGroup {
 
   @Nullable FailureLog failures;
 
-  /** Rules towards other tasks as of {@link #rulesEdition}; null without any. */
+  /** Rules towards other tasks as of {@link #rulesRead}; null without any. */
   @Nullable Rules rules;
 
-  long rulesEdition = -1;
+  /** Rises when a rule for the group comes or goes, or a service that one is about. */
+  long rulesEdition;
+
+  /** The edition that {@link #rules} were made of. */
+  long rulesRead = -1;
 
   /** Tasks that wait for a node; null if none does. */
   @Nullable WaitingTasks waiting;
@@ -115,6 +119,11 @@ final class TaskGroup {
             && mostPerNode == 0
             && clusterMounts.isEmpty()
             && filters.isEmpty();
+  }
+
+  /** Whether the end of any task may let a node take these; after its rules were looked up. */
+  boolean needsRoom() {
+    return !simple || room != null || (rules != null && rules.inAffinityGroup);
   }
 
   void forgetFailures(int slot) {

@@ -37,6 +37,9 @@ final class WaitingTasks {
   /** {@link ClusterModel#situationOf} the group when all nodes had refused the tasks. */
   long situation;
 
+  /** Its place among the groups that all nodes have refused: the lower, the longer it waits. */
+  long ticket;
+
   /** Whether it is in the queue of groups to be placed. */
   boolean isQueued;
 
