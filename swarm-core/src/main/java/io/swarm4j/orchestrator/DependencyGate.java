@@ -12,12 +12,13 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +29,11 @@ import org.jspecify.annotations.Nullable;
  * needs whenever it starts. A task that runs is not ended when its dependencies fail.
  */
 public final class DependencyGate implements Reconciler {
-  private final Map<Dependent, Set<TaskId>> waiting = new LinkedHashMap<>();
+  private final Map<Dependent, Waiting> waiting = new LinkedHashMap<>();
+
+  /** The same dependents by the names of the services that they depend on, in lower case. */
+  private final Map<String, Set<Dependent>> dependents = new HashMap<>();
+
   private final ArrayDeque<TaskId> due = new ArrayDeque<>();
 
   @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
@@ -41,13 +46,16 @@ public final class DependencyGate implements Reconciler {
     }
   }
 
+  /** The tasks of a dependent that wait, and the names under which it is indexed. */
+  private record Waiting(Set<TaskId> tasks, List<String> names) {}
+
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
     for (Service service : tx.services()) {
       for (Task task : tx.tasksOf(service.id())) {
         if (isWaiting(task)) {
-          add(task);
+          add(task, tx);
         }
       }
     }
@@ -56,12 +64,12 @@ public final class DependencyGate implements Reconciler {
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    Set<ServiceId> touched = new HashSet<>();
+    Set<ServiceId> touched = new LinkedHashSet<>();
     for (Change change : changes) {
       if (change.latest() instanceof Task task) {
         touched.add(task.serviceId());
         if (change.after() != null && isWaiting(task)) {
-          add(task);
+          add(task, tx);
         } else {
           remove(task);
         }
@@ -69,12 +77,13 @@ public final class DependencyGate implements Reconciler {
         touched.add(service.id());
       }
     }
-    if (!waiting.isEmpty() && !touched.isEmpty()) {
-      for (Dependent dependent : new ArrayList<>(waiting.keySet())) {
-        if (dependsOnAny(tx, dependent, touched)) {
-          review(dependent, tx);
-        }
-      }
+    if (!waiting.isEmpty()) {
+      touched.stream()
+          .map(tx::service)
+          .filter(Objects::nonNull)
+          .flatMap(service -> dependents.getOrDefault(key(service.name()), Set.of()).stream())
+          .distinct()
+          .forEach(dependent -> review(dependent, tx));
     }
     release(tx);
   }
@@ -85,25 +94,34 @@ public final class DependencyGate implements Reconciler {
         && !task.state().isTerminal();
   }
 
-  private void add(Task task) {
-    waiting.computeIfAbsent(Dependent.of(task), key -> new LinkedHashSet<>()).add(task.id());
+  private void add(Task task, State state) {
+    waiting.computeIfAbsent(Dependent.of(task), first -> index(first, state)).tasks.add(task.id());
+  }
+
+  private Waiting index(Dependent dependent, State state) {
+    ServiceSpec spec = spec(state, dependent);
+    List<Dependency> dependencies = spec == null ? List.of() : spec.task().dependsOn();
+    List<String> names = dependencies.stream().map(each -> key(each.service())).toList();
+    for (String name : names) {
+      dependents.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(dependent);
+    }
+    return new Waiting(new LinkedHashSet<>(), names);
   }
 
   private void remove(Task task) {
-    waiting.computeIfPresent(
-        Dependent.of(task),
-        (key, tasks) -> {
-          tasks.remove(task.id());
-          return tasks.isEmpty() ? null : tasks;
-        });
+    Dependent dependent = Dependent.of(task);
+    Waiting known = waiting.get(dependent);
+    if (known != null && known.tasks.remove(task.id()) && known.tasks.isEmpty()) {
+      waiting.remove(dependent);
+      for (String name : known.names) {
+        dependents.computeIfPresent(
+            name, (any, all) -> all.remove(dependent) && all.isEmpty() ? null : all);
+      }
+    }
   }
 
-  private static boolean dependsOnAny(State state, Dependent dependent, Set<ServiceId> touched) {
-    ServiceSpec spec = spec(state, dependent);
-    return spec != null
-        && spec.task().dependsOn().stream()
-            .map(dependency -> state.serviceNamed(dependency.service()))
-            .anyMatch(service -> service != null && touched.contains(service.id()));
+  private static String key(String serviceName) {
+    return serviceName.toLowerCase(Locale.ROOT);
   }
 
   private static @Nullable ServiceSpec spec(State state, Dependent dependent) {
@@ -115,7 +133,7 @@ public final class DependencyGate implements Reconciler {
   private void review(Dependent dependent, Transaction tx) {
     ServiceSpec spec = spec(tx, dependent);
     Dependency unmet = spec == null ? null : Dependencies.unmet(tx, spec);
-    for (TaskId id : waiting.getOrDefault(dependent, Set.of())) {
+    for (TaskId id : Objects.requireNonNull(waiting.get(dependent)).tasks) {
       Task task = tx.task(id);
       if (task != null
           && (unmet == null || !Dependencies.reason(unmet).equals(task.status().reason()))) {
@@ -139,6 +157,7 @@ public final class DependencyGate implements Reconciler {
   @Override
   public void end() {
     waiting.clear();
+    dependents.clear();
     due.clear();
   }
 }
