@@ -70,6 +70,18 @@ class PriorityTest {
   }
 
   @Test
+  void tasksThatNoNodeSuitsDoNotKeepOthersFromTheirTurn() {
+    run(spec("batch", 0.5, 6, 0));
+    services.create(spec("gpu", 0.5, 20, 10).withConstraint("node.labels.gpu==yes"));
+    sim.pass(WHILE);
+
+    services.create(spec("web", 0.5, 1, 10));
+
+    sim.converged("web");
+    assertThat(sim.running("batch")).hasSize(5);
+  }
+
+  @Test
   void theFewestAndLowestEnd() {
     run(spec("small", 0.25, 4, 0).withConstraint("node.hostname==w1"));
     run(spec("large", 1, 1, 3).withConstraint("node.hostname==w2"));

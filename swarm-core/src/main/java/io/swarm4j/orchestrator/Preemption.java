@@ -14,6 +14,8 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -44,6 +46,9 @@ public final class Preemption implements Reconciler {
 
   /** Tasks of a higher priority than others that wait, and those that end for them. */
   private final Map<TaskId, List<TaskId>> waiting = new LinkedHashMap<>();
+
+  /** Those of them that are new; they are looked at first, and without a look at all others. */
+  private final List<TaskId> arrived = new ArrayList<>();
 
   private @Nullable Timer nextLook;
 
@@ -90,19 +95,20 @@ public final class Preemption implements Reconciler {
               .toList();
       waiting.replaceAll((task, none) -> ending);
     }
+    arrived.clear();
     plan(Duration.ZERO);
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    int before = waiting.size();
+    boolean planned = !arrived.isEmpty();
     for (Change change : changes) {
       if (change.after() instanceof Task task) {
         consider(tx, task);
       }
     }
-    if (waiting.size() > before) {
-      plan(Duration.ZERO);
+    if (!planned && !arrived.isEmpty()) {
+      control.after(Duration.ZERO, this::lookAtArrived);
     }
   }
 
@@ -113,8 +119,10 @@ public final class Preemption implements Reconciler {
   }
 
   private void consider(State state, Task task) {
-    if (isWaiting(task) && priority(state, task) > 0) {
-      waiting.putIfAbsent(task.id(), List.of());
+    if (isWaiting(task)
+        && priority(state, task) > 0
+        && waiting.putIfAbsent(task.id(), List.of()) == null) {
+      arrived.add(task.id());
     }
   }
 
@@ -135,12 +143,30 @@ public final class Preemption implements Reconciler {
     nextLook = waiting.isEmpty() ? null : control.after(delay, this::look);
   }
 
+  private void lookAtArrived(Transaction tx) {
+    search(tx, arrived);
+    arrived.clear();
+    if (nextLook == null) {
+      plan(PAUSE);
+    }
+  }
+
   private void look(Transaction tx) {
     waiting.keySet().removeIf(id -> !isStillWaiting(tx.task(id)));
+    search(tx, waiting.keySet());
+    plan(PAUSE);
+  }
+
+  /** Searches for the most important of some tasks that no task is ending for yet. */
+  private void search(Transaction tx, Collection<TaskId> among) {
     List<Task> next =
-        waiting.entrySet().stream()
-            .filter(entry -> entry.getValue().stream().noneMatch(id -> isEnding(tx, id)))
-            .map(entry -> Objects.requireNonNull(tx.task(entry.getKey())))
+        among.stream()
+            .filter(id -> isStillWaiting(tx.task(id)))
+            .filter(
+                id ->
+                    waiting.getOrDefault(id, List.of()).stream()
+                        .noneMatch(victim -> isEnding(tx, victim)))
+            .map(id -> Objects.requireNonNull(tx.task(id)))
             .sorted(Comparator.comparingInt((Task task) -> -priority(tx, task)))
             .limit(MOST_SEARCHES)
             .toList();
@@ -150,7 +176,6 @@ public final class Preemption implements Reconciler {
       }
       makeRoom(tx, task);
     }
-    plan(PAUSE);
   }
 
   private static boolean isStillWaiting(@Nullable Task task) {
@@ -193,6 +218,7 @@ public final class Preemption implements Reconciler {
               + priority(tx, victim);
       restarts.restart(tx, other, victim, new Reason.Stopped(detail), detail);
     }
+    waiting.remove(task.id()); // others of its priority have their turn first
     waiting.put(task.id(), found.stream().map(Task::id).toList());
   }
 
@@ -236,6 +262,7 @@ public final class Preemption implements Reconciler {
   @Override
   public void end() {
     waiting.clear();
+    arrived.clear();
     nextLook = null;
   }
 }
