@@ -5,6 +5,7 @@ import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.api.TaskAccess;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
+import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.State;
@@ -36,6 +37,7 @@ public final class Host implements AutoCloseable {
   private final Waiting waiting;
   private final TaskAccess taskAccess;
   private final Watches watches;
+  private final PlacementModels placement;
   private final StateAccess state;
   private final NodeAccess nodes;
   private final NetworkAccess network;
@@ -49,6 +51,7 @@ public final class Host implements AutoCloseable {
       NodeAccess nodes,
       NetworkAccess network) {
     this.options = options;
+    this.placement = new PlacementModels(options.placement());
     this.waiting = new Waiting(options.time());
     this.state = state;
     this.nodes = nodes;
@@ -76,6 +79,11 @@ public final class Host implements AutoCloseable {
 
   public NetworkAccess network() {
     return network;
+  }
+
+  /** Tells why tasks find no node. */
+  public PlacementModels placement() {
+    return placement;
   }
 
   public Watches watches() {
@@ -124,7 +132,7 @@ public final class Host implements AutoCloseable {
    */
   public Convergences present(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
-    return new Convergences(view, ports, options.placement(), options.time().now(), steady);
+    return new Convergences(view, ports, placement, options.time().now(), steady);
   }
 
   /**

@@ -144,7 +144,7 @@ public record NodesApi(Host engine) implements Nodes {
                 drain.since(),
                 drain.until(),
                 drain.tasks(),
-                new LeavingTasks(view, engine.options().placement(), engine.options().time().now())
+                new LeavingTasks(view, engine.placement(), engine.options().time().now())
                     .from(node)));
   }
 
@@ -241,7 +241,7 @@ public record NodesApi(Host engine) implements Nodes {
     return new NodeStanding(
             state,
             engine.network().portProblems(),
-            engine.options().placement(),
+            engine.placement(),
             engine.options().time().now())
         .account(node);
   }

@@ -7,11 +7,10 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskStanding;
 import io.swarm4j.model.Task;
 import io.swarm4j.scheduler.Explanation;
-import io.swarm4j.scheduler.PlacementEngine;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
@@ -46,9 +45,9 @@ public record TasksApi(Host engine) implements Tasks {
 
   @Override
   public Explanation explain(Task task, View state) {
-    PlacementOptions placement = engine.options().placement();
+    PlacementModels placement = engine.placement();
     Instant now = engine.options().time().now();
-    return PlacementEngine.of(state, placement)
+    return placement
         .explain(task, state, now)
         .withAccount(new TaskStanding(state, placement, now).account(task));
   }

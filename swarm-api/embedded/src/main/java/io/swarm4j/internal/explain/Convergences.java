@@ -17,7 +17,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param steady how long a task has to run before it counts
  */
 public record Convergences(
-    View view, List<PortProblem> ports, PlacementOptions placement, Instant now, Duration steady) {
+    View view, List<PortProblem> ports, PlacementModels placement, Instant now, Duration steady) {
 
   /** Where a service stands, and why. */
   private record Verdict(

@@ -17,7 +17,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.Comparator;
@@ -35,7 +34,7 @@ public final class LeavingTasks {
   private final View view;
   private final Obstacles obstacles;
 
-  public LeavingTasks(View view, PlacementOptions placement, Instant now) {
+  public LeavingTasks(View view, PlacementModels placement, Instant now) {
     this.view = view;
     this.obstacles = new Obstacles(view, placement, now);
   }

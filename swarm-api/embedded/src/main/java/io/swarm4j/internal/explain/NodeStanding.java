@@ -11,7 +11,6 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +25,7 @@ import java.util.List;
  * @param now the present time
  */
 public record NodeStanding(
-    View view, List<PortProblem> ports, PlacementOptions placement, Instant now) {
+    View view, List<PortProblem> ports, PlacementModels placement, Instant now) {
 
   /** What can be said of a node. */
   public NodeAccount account(Node node) {

@@ -11,8 +11,6 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.scheduler.Explanation;
-import io.swarm4j.scheduler.PlacementEngine;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.store.View;
 import java.time.Instant;
@@ -22,30 +20,23 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Tells why no node takes a task, in words that name what would have to change. */
 public final class Obstacles {
   private static final int MOST_NAMES = 3;
 
   private final View view;
-  private final PlacementOptions options;
+  private final PlacementModels placement;
   private final Instant now;
-  private @Nullable PlacementEngine engine;
 
-  Obstacles(View view, PlacementOptions options, Instant now) {
+  Obstacles(View view, PlacementModels placement, Instant now) {
     this.view = view;
-    this.options = options;
+    this.placement = placement;
     this.now = now;
   }
 
   /** Why a task waits for a node; empty if one would take it now. */
   String of(Task task) {
-    PlacementEngine placement = engine;
-    if (placement == null) {
-      placement = PlacementEngine.of(view, options);
-      engine = placement;
-    }
     Explanation why = placement.explain(task, view, now);
     if (why.isPlaceable()) {
       return "";
@@ -166,11 +157,7 @@ public final class Obstacles {
   }
 
   private long free(Node node, ToLongFunction<Resources> kind) {
-    long reserved =
-        view.tasksOn(node.id()).stream()
-            .filter(Task::holdsNode)
-            .mapToLong(task -> kind.applyAsLong(view.specOf(task).task().resources().reserved()))
-            .sum();
+    long reserved = kind.applyAsLong(placement.reserved(node.id(), view));
     return Math.max(0, kind.applyAsLong(node.capacity()) - reserved);
   }
 }

@@ -8,7 +8,6 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.Comparator;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param placement how tasks are placed
  * @param now the present time
  */
-public record TaskStanding(View view, PlacementOptions placement, Instant now) {
+public record TaskStanding(View view, PlacementModels placement, Instant now) {
 
   /** What can be said of a task. */
   public Account account(Task task) {

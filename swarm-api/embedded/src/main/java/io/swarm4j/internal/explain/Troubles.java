@@ -9,7 +9,6 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,7 +26,7 @@ public final class Troubles {
   private final WaitReasons waits;
   private final List<Problem> found = new ArrayList<>();
 
-  private Troubles(View view, Service service, PlacementOptions placement, Instant now) {
+  private Troubles(View view, Service service, PlacementModels placement, Instant now) {
     this.view = view;
     this.service = service;
     this.now = now;
@@ -44,7 +43,7 @@ public final class Troubles {
       View view,
       Service service,
       List<PortProblem> ports,
-      PlacementOptions placement,
+      PlacementModels placement,
       Instant now,
       Duration steady) {
     Troubles troubles = new Troubles(view, service, placement, now);

@@ -3,7 +3,6 @@ package io.swarm4j.internal.explain;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +15,7 @@ public final class WaitReasons {
   private final Obstacles obstacles;
   private final Map<String, String> placements = new HashMap<>();
 
-  WaitReasons(View view, PlacementOptions placement, Instant now) {
+  WaitReasons(View view, PlacementModels placement, Instant now) {
     this.now = now;
     this.obstacles = new Obstacles(view, placement, now);
   }

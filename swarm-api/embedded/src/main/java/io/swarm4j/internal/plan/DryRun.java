@@ -14,6 +14,7 @@ import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
+import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.network.EmbeddedNetwork;
@@ -29,7 +30,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
-import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.MemoryLog;
@@ -66,7 +66,7 @@ public final class DryRun implements AutoCloseable {
   private static final Duration AFTERMATH = Duration.ofHours(1);
 
   private final View start;
-  private final PlacementOptions placement;
+  private final PlacementModels placement;
   private final VirtualTime time;
   private final Loop loop;
   private final Store store;
@@ -89,7 +89,7 @@ public final class DryRun implements AutoCloseable {
 
   public DryRun(View start, EngineOptions options) {
     this.start = start;
-    this.placement = options.placement();
+    this.placement = new PlacementModels(options.placement());
     time = new VirtualTime(start.revision(), options.time().now());
     loop = time.newLoop("plan");
     store = new Store(loop, MemoryLog.startingAt(start));

@@ -1,0 +1,86 @@
+package io.swarm4j.internal.explain;
+
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Resources;
+import io.swarm4j.model.Task;
+import io.swarm4j.scheduler.Explanation;
+import io.swarm4j.scheduler.PlacementEngine;
+import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.store.View;
+import java.lang.ref.SoftReference;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the scheduler's model of the views that were explained last. Loading one visits all tasks,
+ * so without the cache the time to explain all services would be quadratic. Thread-safe.
+ */
+public final class PlacementModels {
+  /** Readers that explain at the same time each have a view of their own. */
+  private static final int MOST_VIEWS = 4;
+
+  private final PlacementOptions options;
+  private final Map<View, SoftReference<Model>> models = new WeakHashMap<>();
+
+  /** What is derived from a view; it must not refer to the view, which is its weak key. */
+  private static final class Model {
+    private final Map<NodeId, Resources> reserved = new HashMap<>();
+    private @Nullable PlacementEngine engine;
+  }
+
+  public PlacementModels(PlacementOptions options) {
+    this.options = options;
+  }
+
+  /** Asks all filters about all nodes for a task. */
+  public Explanation explain(Task task, View view, Instant now) {
+    Model model = model(view);
+    synchronized (model) {
+      if (model.engine == null) {
+        model.engine = PlacementEngine.of(view, options);
+      }
+      return model.engine.explain(task, view, now);
+    }
+  }
+
+  /** The processors and memory that the tasks on a node reserve. */
+  Resources reserved(NodeId node, View view) {
+    Model model = model(view);
+    synchronized (model) {
+      return model.reserved.computeIfAbsent(node, any -> sum(node, view));
+    }
+  }
+
+  private static Resources sum(NodeId node, View view) {
+    long cpus = 0;
+    long memory = 0;
+    for (Task task : view.tasksOn(node)) {
+      if (task.holdsNode()) {
+        Resources reserved = view.specOf(task).task().resources().reserved();
+        cpus += reserved.nanoCpus();
+        memory += reserved.memoryBytes();
+      }
+    }
+    return new Resources(cpus, memory, List.of());
+  }
+
+  private synchronized Model model(View view) {
+    SoftReference<Model> cached = models.get(view);
+    Model model = cached == null ? null : cached.get();
+    if (model == null) {
+      if (models.size() >= MOST_VIEWS) {
+        models.keySet().stream()
+            .min(Comparator.comparingLong(View::revision))
+            .ifPresent(models::remove);
+      }
+      model = new Model();
+      models.put(view, new SoftReference<>(model));
+    }
+    return model;
+  }
+}
