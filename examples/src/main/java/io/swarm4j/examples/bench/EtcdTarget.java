@@ -5,23 +5,30 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** Three etcd processes on loopback with their own defaults, asked through gRPC at their leader. */
 final class EtcdTarget implements CommitTarget {
   private static final int MEMBERS = 3;
   private static final int START_SECONDS = 30;
+  private static final int RETRY_MILLIS = 10;
 
   private final BenchFolder folder;
   private final List<Process> processes;
-  private final EtcdClient leader;
+  private final List<EtcdClient> clients;
+  private final int leader;
 
-  private EtcdTarget(BenchFolder folder, List<Process> processes, EtcdClient leader) {
+  private EtcdTarget(BenchFolder folder, List<Process> processes, List<EtcdClient> clients)
+      throws InterruptedException {
     this.folder = folder;
     this.processes = processes;
-    this.leader = leader;
+    this.clients = clients;
+    this.leader = awaitLeader(clients);
   }
 
   static EtcdTarget start() {
@@ -51,7 +58,11 @@ final class EtcdTarget implements CommitTarget {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start());
       }
-      return new EtcdTarget(folder, processes, awaitLeader(ports));
+      List<EtcdClient> clients =
+          Arrays.stream(ports, 0, MEMBERS)
+              .mapToObj(port -> new EtcdClient("127.0.0.1:" + port))
+              .toList();
+      return new EtcdTarget(folder, processes, clients);
     } catch (IOException | InterruptedException failed) {
       end(processes);
       folder.close();
@@ -73,16 +84,11 @@ final class EtcdTarget implements CommitTarget {
     return ports;
   }
 
-  private static EtcdClient awaitLeader(int[] ports) throws InterruptedException {
-    List<EtcdClient> clients = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      clients.add(new EtcdClient("127.0.0.1:" + ports[i]));
-    }
+  private static int awaitLeader(List<EtcdClient> clients) throws InterruptedException {
     for (int tries = 0; tries < START_SECONDS * 4; tries++) {
-      for (EtcdClient client : clients) {
-        if (client.leads()) {
-          clients.stream().filter(other -> other != client).forEach(EtcdClient::close);
-          return client;
+      for (int i = 0; i < MEMBERS; i++) {
+        if (clients.get(i).leads()) {
+          return i;
         }
       }
       TimeUnit.MILLISECONDS.sleep(250);
@@ -92,12 +98,33 @@ final class EtcdTarget implements CommitTarget {
 
   @Override
   public CompletionStage<?> put(int key, byte[] value) {
-    return leader.put(("c" + key).getBytes(StandardCharsets.UTF_8), value);
+    return clients.get(leader).put(("c" + key).getBytes(StandardCharsets.UTF_8), value);
+  }
+
+  /**
+   * Kills the leader, and writes through another member until a write is confirmed. etcd drops a
+   * write that goes to the dead leader, so a new one is sent every few milliseconds.
+   *
+   * @return the seconds from the kill to the confirmation
+   */
+  double killLeader() {
+    EtcdClient survivor = clients.get((leader + 1) % MEMBERS);
+    byte[] key = {'k'};
+    survivor.put(key, key).join();
+    long begun = System.nanoTime();
+    processes.get(leader).destroyForcibly().onExit().join();
+    CompletableFuture<Long> confirmed =
+        new CompletableFuture<Long>().orTimeout(START_SECONDS, TimeUnit.SECONDS);
+    while (!confirmed.isDone()) {
+      var unused = survivor.put(key, key).thenRun(() -> confirmed.complete(System.nanoTime()));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+    }
+    return (confirmed.join() - begun) / 1e9;
   }
 
   @Override
   public void close() {
-    leader.close();
+    clients.forEach(EtcdClient::close);
     end(processes);
     folder.close();
   }

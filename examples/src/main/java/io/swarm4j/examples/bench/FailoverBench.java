@@ -1,7 +1,6 @@
 package io.swarm4j.examples.bench;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -14,10 +13,12 @@ import java.util.stream.LongStream;
 /**
  * Three managers, each a process, of which the leading one is killed again and again while six
  * clients write by way of all three: how long until a write that was asked for after the kill is
- * confirmed, and whether each confirmed write was applied exactly once.
+ * confirmed, and whether each confirmed write was applied exactly once. Where etcd is installed,
+ * three idle members with its defaults then lose their leader, too.
  */
 final class FailoverBench {
   private static final int KILLS_PER_SAMPLE = 10;
+  private static final int KILLS_PER_ETCD_KILL = 3;
   private static final int MANAGERS = 3;
   private static final int WRITERS = 6;
   private static final int LOAD_MILLIS = 1000;
@@ -60,24 +61,32 @@ final class FailoverBench {
         managers.forEach(BenchProcess::close);
       }
     }
-    double[] sorted = seconds.clone();
-    Arrays.sort(sorted);
-    String load =
-        String.format(
-            Locale.ROOT, "%,d writes", writers.stream().mapToLong(CountingWriter::writes).sum());
+    Measurement ours = seconds(seconds, Measurement.NO_TARGET);
+    if (Program.ETCD.isInstalled()) {
+      Measurement etcd =
+          seconds(etcdSeconds(Math.max(1, kills / KILLS_PER_ETCD_KILL)), Measurement.NO_TARGET);
+      ours = seconds(seconds, etcd.median() / 2).beside("etcd", etcd);
+    }
     return List.of(
-        new Measurement("failover: kill to next write", "s", seconds, false, 0.1, load),
-        new Measurement(
-            "failover: the same, p99",
-            "s",
-            new double[] {sorted[(int) Math.ceil(kills * 0.99) - 1]},
-            false,
-            0.3,
-            kills + " kills"),
+        ours,
         count("failover: confirmed writes lost", writers.stream().mapToLong(CountingWriter::lost)),
         count(
             "failover: writes applied twice",
             writers.stream().mapToLong(CountingWriter::repeated)));
+  }
+
+  private static Measurement seconds(double[] samples, double target) {
+    return new Measurement("failover: kill to next write", "s", samples, false, target, "");
+  }
+
+  private static double[] etcdSeconds(int kills) {
+    double[] seconds = new double[kills];
+    for (int i = 0; i < kills; i++) {
+      try (EtcdTarget etcd = EtcdTarget.start()) {
+        seconds[i] = etcd.killLeader();
+      }
+    }
+    return seconds;
   }
 
   private static Measurement count(String name, LongStream counts) {

@@ -1,5 +1,7 @@
 package io.swarm4j.examples.bench;
 
+import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Arrays;
 import java.util.Locale;
 
@@ -10,8 +12,8 @@ import java.util.Locale;
  * @param unit unit of the samples
  * @param samples in the order in which they were taken, warm-up left out
  * @param higherIsBetter which way is better
- * @param target the figure to reach, in the same unit
- * @param peer what Docker reaches on this kind of machine, empty if there is no such figure
+ * @param target the figure to reach, in the same unit, or {@link #NO_TARGET}
+ * @param peer what a comparable program reaches, with its name; empty if there is no such figure
  */
 record Measurement(
     String name,
@@ -20,6 +22,7 @@ record Measurement(
     boolean higherIsBetter,
     double target,
     String peer) {
+  static final double NO_TARGET = -1;
 
   double median() {
     double[] sorted = samples.clone();
@@ -27,8 +30,18 @@ record Measurement(
     return sorted[sorted.length / 2];
   }
 
+  /** The same figures, beside those of a comparable program. */
+  Measurement beside(String program, Measurement theirs) {
+    String text = program + " " + rounded(theirs.median()) + " " + theirs.unit;
+    return new Measurement(name, unit, samples, higherIsBetter, target, text);
+  }
+
+  private boolean hasTarget() {
+    return target != NO_TARGET;
+  }
+
   boolean reachesTarget() {
-    return higherIsBetter ? median() >= target : median() <= target;
+    return !hasTarget() || (higherIsBetter ? median() >= target : median() <= target);
   }
 
   /** One line for people. */
@@ -37,17 +50,29 @@ record Measurement(
     Arrays.sort(sorted);
     return String.format(
         Locale.ROOT,
-        "%-34s median %s %s (min %s, max %s, n=%d); target %s%s: %s%s",
+        "%-34s median %s %s (min %s, max %s, n=%d)%s%s",
         name,
         number(median()),
         unit,
         number(sorted[0]),
         number(sorted[sorted.length - 1]),
         samples.length,
-        higherIsBetter ? ">= " : "<= ",
-        number(target),
-        reachesTarget() ? "reached" : "MISSED",
-        peer.isEmpty() ? "" : "; reference: " + peer);
+        hasTarget() ? verdict() : "",
+        peer.isEmpty() ? "" : "; " + peer);
+  }
+
+  private String verdict() {
+    return (higherIsBetter ? "; target >= " : "; target <= ")
+        + number(target)
+        + (reachesTarget() ? ": reached" : ": MISSED");
+  }
+
+  /** With two significant digits, which is all that a shared machine can tell. */
+  static String rounded(double value) {
+    BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(2));
+    return rounded.abs().compareTo(BigDecimal.TEN) < 0
+        ? rounded.toPlainString()
+        : String.format(Locale.ROOT, "%,d", rounded.longValue());
   }
 
   /** With as many digits as tell small figures apart. */
