@@ -49,8 +49,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Option(
       names = "--page",
-      description =
-          "Also writes the figures into the table of this page, such as docs/performance.md")
+      description = "Also updates the table of figures in this page, such as docs/performance.md")
   private @Nullable Path page;
 
   @Override

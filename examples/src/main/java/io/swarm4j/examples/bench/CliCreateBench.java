@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * How soon {@code docker service create} returns with a node that has just started, and with
@@ -50,7 +49,7 @@ final class CliCreateBench {
       ratios[i] = create(ours, option) / theirs[i];
     }
     Arrays.sort(theirs);
-    String reference = String.format(Locale.ROOT, "%.0f ms", theirs[theirs.length / 2]);
+    String reference = "Docker " + Measurement.rounded(theirs[theirs.length / 2]) + " ms";
     return new Measurement("node: " + name, "of Docker's", ratios, false, 1, reference);
   }
 

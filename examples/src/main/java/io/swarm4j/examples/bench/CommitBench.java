@@ -66,7 +66,7 @@ final class CommitBench {
         ratios,
         !latency,
         latency ? 1.5 : window == 1024 ? 3 : 1,
-        "here " + text(median(all)) + ", etcd " + text(median(peers)));
+        "etcd " + text(median(peers), latency) + ", Swarm4J " + text(median(all), latency));
   }
 
   private static CommitLoad median(List<CommitLoad> loads) {
@@ -76,12 +76,9 @@ final class CommitBench {
         .get(loads.size() / 2);
   }
 
-  private static String text(CommitLoad load) {
-    return String.format(
-        Locale.ROOT,
-        "%,.0f/s p50 %,.0f us p99 %,.0f us",
-        load.perSecond(),
-        load.medianMicros(),
-        load.p99Micros());
+  private static String text(CommitLoad load, boolean latency) {
+    return latency
+        ? Measurement.rounded(load.medianMicros() / 1000) + " ms"
+        : Measurement.rounded(load.perSecond()) + "/s";
   }
 }

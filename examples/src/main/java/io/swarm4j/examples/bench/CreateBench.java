@@ -26,7 +26,7 @@ final class CreateBench {
       }
     }
     return List.of(
-        new Measurement("create: to RUNNING, median", "ms", medians, false, 5, "199-206 ms"),
+        new Measurement("create: to RUNNING, median", "ms", medians, false, 5, "SwarmKit 200 ms"),
         new Measurement("create: to RUNNING, p99", "ms", tails, false, 50, ""));
   }
 

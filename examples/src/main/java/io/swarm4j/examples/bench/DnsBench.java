@@ -186,12 +186,17 @@ final class DnsBench {
       order.forEach(this::sample);
     }
     List<Contender> peers = contenders.subList(1, contenders.size());
-    double rate = peers.stream().mapToDouble(p -> p.rate(0).median()).max().orElse(0);
-    double cpu = peers.stream().mapToDouble(p -> p.cpu(0).median()).min().orElse(0);
-    List<Measurement> all = new ArrayList<>();
-    for (Contender contender : contenders) {
-      all.add(contender.rate(rate));
-      all.add(contender.cpu(cpu));
+    double none = Measurement.NO_TARGET;
+    double rate = peers.stream().mapToDouble(p -> p.rate(none).median()).max().orElse(none);
+    double cpu = peers.stream().mapToDouble(p -> p.cpu(none).median()).min().orElse(none);
+    List<Measurement> all =
+        new ArrayList<>(List.of(contenders.get(0).rate(rate), contenders.get(0).cpu(cpu)));
+    for (Contender peer : peers) {
+      if (peer.rate(none).median() == rate) {
+        all.set(0, all.get(0).beside(peer.name, peer.rate(none)));
+      }
+      all.add(peer.rate(none));
+      all.add(peer.cpu(none));
     }
     return all;
   }

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -15,14 +14,15 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The table of figures in a page of the documentation: a row for each figure, with the day on which
- * it was measured. A run replaces the rows of what it has measured.
+ * The table of figures in a page of the documentation: each figure rounded and beside its peer,
+ * with the day on which it was measured. The page chooses the figures: a run replaces the rows that
+ * it has measured, and adds rows only to an empty table.
  */
 final class FiguresPage {
   private static final String BEGIN = "<!-- figures -->";
   private static final String END = "<!-- end of figures -->";
   private static final List<String> HEAD =
-      List.of("| figure | median | range | goal | measured |", "| --- | --- | --- | --- | --- |");
+      List.of("| figure | Swarm4J | peer | measured |", "| --- | --- | --- | --- |");
 
   private FiguresPage() {}
 
@@ -41,13 +41,17 @@ final class FiguresPage {
     }
     Map<String, String> rows = new LinkedHashMap<>();
     for (String line : lines.subList(begin + 1, end)) {
-      if (line.startsWith("| ") && !HEAD.contains(line)) {
+      if (line.startsWith("| ") && !line.startsWith("| figure |") && !line.startsWith("| --- |")) {
         String[] cells = line.split("\\|", 4);
         rows.put(cells[1].strip() + cells[2].strip().replaceFirst("^\\S+", ""), line);
       }
     }
+    boolean all = rows.isEmpty();
     for (Measurement figure : figures) {
-      rows.put(figure.name() + " " + figure.unit(), row(figure, day));
+      String key = figure.name() + " " + figure.unit();
+      if (all || rows.containsKey(key)) {
+        rows.put(key, row(figure, day));
+      }
     }
     List<String> written = new ArrayList<>(lines.subList(0, begin + 1));
     written.addAll(HEAD);
@@ -57,22 +61,12 @@ final class FiguresPage {
   }
 
   private static String row(Measurement figure, LocalDate day) {
-    double[] sorted = figure.samples().clone();
-    Arrays.sort(sorted);
     return String.join(
         " | ",
         "| " + figure.name(),
-        Measurement.number(figure.median()) + " " + figure.unit(),
-        Measurement.number(sorted[0]) + " to " + Measurement.number(sorted[sorted.length - 1]),
-        goal(figure),
+        Measurement.rounded(figure.median()) + " " + figure.unit(),
+        figure.peer(),
         day + " |");
-  }
-
-  private static String goal(Measurement figure) {
-    return figure.target() == 0 && figure.median() > 0
-        ? "none"
-        : (figure.higherIsBetter() ? "at least " : "at most ")
-            + Measurement.number(figure.target());
   }
 
   /** The machine in words: what a reader needs to compare figures. */

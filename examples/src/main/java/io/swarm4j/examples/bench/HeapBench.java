@@ -25,7 +25,7 @@ final class HeapBench {
             new double[] {perTask},
             false,
             500,
-            "about 15,000 bytes"));
+            "SwarmKit 15,000 bytes"));
   }
 
   private static long used() {

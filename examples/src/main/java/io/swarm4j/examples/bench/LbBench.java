@@ -349,20 +349,21 @@ final class LbBench {
     return new Measurement("", "", contender.of(load, figure), true, 0, "").median();
   }
 
-  private static Measurement result(
+  private Measurement result(
       Contender contender,
       Load load,
       String unit,
       ToDoubleFunction<Sample> figure,
       boolean higherIsBetter,
       double target) {
+    boolean ours = contender.name.equals("swarm4j");
     return new Measurement(
         "lb: " + contender.name + ", " + load.name,
         unit,
         contender.of(load, figure),
         higherIsBetter,
-        target,
-        "");
+        ours && target > 0 ? target : Measurement.NO_TARGET,
+        ours ? "HAProxy " + Measurement.rounded(median("haproxy", load, figure)) + " " + unit : "");
   }
 
   /** Clients that begin to ask, and never come to the end. */

@@ -21,7 +21,6 @@ import java.util.stream.Stream;
  * creates a service. The nodes run on a host of a test bed, whose ports are all free.
  */
 final class NodeBench {
-  private static final double GOAL_SECONDS = 1;
   private static final String PROCESSES = "runtime = process";
   private static final String INIT = "init = true";
   private static final int SERVICES = 500;
@@ -140,9 +139,8 @@ final class NodeBench {
         (name, nodes) -> {
           double[] wall = nodes.stream().mapToDouble(InstalledNode::seconds).toArray();
           double[] cpu = nodes.stream().mapToDouble(InstalledNode::cpuSeconds).toArray();
-          all.add(new Measurement(name, "s", wall, false, GOAL_SECONDS, ""));
-          // what two processors can do in that time
-          all.add(new Measurement(name, "CPU s", cpu, false, 2 * GOAL_SECONDS, ""));
+          all.add(new Measurement(name, "s", wall, false, Measurement.NO_TARGET, ""));
+          all.add(new Measurement(name, "CPU s", cpu, false, Measurement.NO_TARGET, ""));
         });
     return all;
   }

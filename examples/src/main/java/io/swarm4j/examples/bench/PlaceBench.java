@@ -62,7 +62,7 @@ final class PlaceBench {
   /** 100,000 tasks over 1,000 nodes. */
   static List<Measurement> many(Extent extent) {
     Figures figures = measure(extent, List.of(usual(extent))).get(0);
-    return List.of(figures.decided(), figures.applied(400_000, "about 4,000/s"));
+    return List.of(figures.decided(), figures.applied(400_000, "SwarmKit 6,800 tasks/CPU-s"));
   }
 
   /**
@@ -82,7 +82,7 @@ final class PlaceBench {
     }
     return List.of(
         large.decided(),
-        large.applied(250_000, "550/s with a constraint on 5k nodes"),
+        large.applied(250_000, "SwarmKit 440 tasks/CPU-s, on 5k nodes"),
         new Measurement("place: cost per task, 1000k of 100k", "times", growth, false, 2, ""));
   }
 

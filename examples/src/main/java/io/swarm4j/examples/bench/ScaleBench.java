@@ -36,7 +36,12 @@ final class ScaleBench {
     }
     return List.of(
         new Measurement(
-            "scale: 10k replicas, 1k nodes", "tasks/s", rates, true, 10_000, "78-601 tasks/s"));
+            "scale: 10k replicas, 1k nodes",
+            "tasks/s",
+            rates,
+            true,
+            10_000,
+            "SwarmKit 78 to 600 tasks/s"));
   }
 
   static Swarm swarm(int nodes) {

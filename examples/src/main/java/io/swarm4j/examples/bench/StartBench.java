@@ -43,7 +43,8 @@ final class StartBench {
     }
     List<Measurement> results = new ArrayList<>();
     results.add(
-        new Measurement("start: builder to first RUNNING", "ms", start, false, 50, "2,100 ms"));
+        new Measurement(
+            "start: builder to first RUNNING", "ms", start, false, 50, "SwarmKit 2,100 ms"));
     results.add(new Measurement("start: close", "ms", close, false, 100, ""));
     results.addAll(FirstTaskBench.run(extent));
     return results;

@@ -14,44 +14,51 @@ import org.junit.jupiter.api.io.TempDir;
 class FiguresPageTest {
   @TempDir Path dir;
 
+  private static final List<Measurement> FIGURES =
+      List.of(
+          new Measurement("again", "ms", new double[] {3, 1, 2.345}, false, 4, "etcd 5 ms"),
+          new Measurement("new", "tasks/s", new double[] {3_289_902.6}, true, 100, ""));
+
   @Test
-  void aRunReplacesTheRowsOfWhatItHasMeasuredAndKeepsTheRest() throws IOException {
+  void aRunReplacesTheRowsThatThePageHasAndKeepsTheRest() throws IOException {
     Path page = dir.resolve("performance.md");
     Files.writeString(
         page,
         """
         # Performance
         <!-- figures -->
-        | figure | median | range | goal | measured |
-        | --- | --- | --- | --- | --- |
-        | old | 1.00 ms | 1.00 to 1.00 | at most 2.00 | 2026-01-01 |
-        | again | 7.00 ms | 7.00 to 7.00 | at most 2.00 | 2026-01-01 |
+        | figure | Swarm4J | peer | measured |
+        | --- | --- | --- | --- |
+        | old | 1.0 ms | | 2026-01-01 |
+        | again | 7.0 ms | etcd 9 ms | 2026-01-01 |
         <!-- end of figures -->
         The rest.
         """);
 
-    FiguresPage.update(
-        page,
-        List.of(
-            new Measurement("again", "ms", new double[] {3, 1, 2}, false, 4, ""),
-            new Measurement("new", "tasks/s", new double[] {20_000}, true, 100, ""),
-            new Measurement("new", "ms p99", new double[] {5}, false, 9, "")),
-        LocalDate.of(2026, 2, 3));
+    FiguresPage.update(page, FIGURES, LocalDate.of(2026, 2, 3));
 
     assertThat(page)
         .hasContent(
             """
             # Performance
             <!-- figures -->
-            | figure | median | range | goal | measured |
-            | --- | --- | --- | --- | --- |
-            | old | 1.00 ms | 1.00 to 1.00 | at most 2.00 | 2026-01-01 |
-            | again | 2.00 ms | 1.00 to 3.00 | at most 4.00 | 2026-02-03 |
-            | new | 20,000.0 tasks/s | 20,000.0 to 20,000.0 | at least 100.0 | 2026-02-03 |
-            | new | 5.00 ms p99 | 5.00 to 5.00 | at most 9.00 | 2026-02-03 |
+            | figure | Swarm4J | peer | measured |
+            | --- | --- | --- | --- |
+            | old | 1.0 ms | | 2026-01-01 |
+            | again | 2.3 ms | etcd 5 ms | 2026-02-03 |
             <!-- end of figures -->
             The rest.
             """);
+  }
+
+  @Test
+  void anEmptyTableGetsAllFiguresRounded() throws IOException {
+    Path page =
+        Files.writeString(dir.resolve("all.md"), "<!-- figures -->\n<!-- end of figures -->\n");
+
+    FiguresPage.update(page, FIGURES, LocalDate.of(2026, 2, 3));
+
+    assertThat(page).content().contains("| again | 2.3 ms |", "| new | 3,300,000 tasks/s |");
   }
 
   @Test
