@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** What managers have confirmed, and what they have got wrong. Thread-safe. */
 final class ConfirmedWrites {
   private final List<String> confirmed = new ArrayList<>();
   private final List<String> violations = new ArrayList<>();
+  private final Set<String> stale = new TreeSet<>();
   private int unknown;
+  private int reads;
 
   synchronized void confirm(String write) {
     confirmed.add(write);
@@ -26,6 +29,31 @@ final class ConfirmedWrites {
 
   synchronized String newest() {
     return confirmed.get(confirmed.size() - 1);
+  }
+
+  synchronized int count() {
+    return confirmed.size();
+  }
+
+  /**
+   * Checks one read for linearizability: it must show the newest write that was confirmed before it
+   * began. A read that fails is no violation.
+   *
+   * @param has asks the manager whether it has a write
+   */
+  void read(String manager, UnaryOperator<String> has) {
+    String write = newest();
+    answered(manager, write, has.apply(write));
+  }
+
+  private synchronized void answered(String manager, String write, String answer) {
+    if (answer.startsWith("OK")) {
+      reads++;
+    }
+    if (answer.equals("OK false") && stale.add(manager)) {
+      violations.add(
+          "stale read: " + manager + " did not show " + write + " once it was confirmed");
+    }
   }
 
   /** Compares what a manager has in the end with what was confirmed. */
@@ -46,6 +74,8 @@ final class ConfirmedWrites {
         + " writes confirmed, "
         + unknown
         + " of unknown fate, "
+        + reads
+        + " reads answered, "
         + (violations.isEmpty() ? "none lost, no stale read" : String.join("\n", violations));
   }
 }

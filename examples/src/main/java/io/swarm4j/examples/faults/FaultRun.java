@@ -21,14 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Three managers, written to and read from all the time, while one after another is killed,
- * stopped, cut off, or has no room or a slow disk. Each write is read at another manager once it is
- * confirmed, and after each fault all managers must have the newest one.
+ * stopped, cut off, or has no room or a slow disk. Each read must show the newest write that was
+ * confirmed before it, and after each fault all managers must have that write.
  */
 final class FaultRun implements AutoCloseable {
   private static final int MANAGERS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
-  private static final long WRITE_PAUSE_MILLIS = 50;
   private static final int LONGEST_PAUSE_MILLIS = 400;
+
+  /** Long enough for every manager to answer a read after the last write. */
+  private static final long IDLE_MILLIS = 700;
 
   /** The manager whose disk is small enough to be filled. */
   private static final int ON_SMALL_DISK = 3;
@@ -38,15 +40,20 @@ final class FaultRun implements AutoCloseable {
   private final boolean onlyPauses;
   private final Consumer<String> log;
   private final ConfirmedWrites ledger = new ConfirmedWrites();
+  private final Clients clients = new Clients(ledger);
   private final List<ManagerProcess> managers = new ArrayList<>();
   private final boolean privileged = Switchboard.isPossible();
   private @Nullable Switchboard network;
   private boolean mounted;
-  private volatile boolean over;
 
   /** One kind of fault, which lasts for that long. */
   private interface Fault {
     void strike(int manager, long millis) throws IOException, InterruptedException;
+  }
+
+  /** The beginning or the end of a fault. */
+  private interface Step {
+    void on(int manager) throws IOException, InterruptedException;
   }
 
   private record Kind(String name, Fault fault) {}
@@ -70,27 +77,18 @@ final class FaultRun implements AutoCloseable {
       log.accept("without root and iproute2 no manager is cut off, and no disk is filled");
     }
     deploy();
-    List<Thread> clients = new ArrayList<>();
     for (int number = 1; number <= MANAGERS; number++) {
-      int own = number;
-      Thread client = new Thread(() -> writeAndRead(own, new Random(own)), "client-" + own);
-      client.start();
-      clients.add(client);
+      clients.start("m" + number, managers.get(number - 1));
     }
     long end = System.nanoTime() + time.toNanos();
     while (System.nanoTime() < end && ledger.isSound()) {
-      List<Kind> kinds = kinds();
-      Collections.shuffle(kinds, random);
-      for (Kind kind : kinds) {
+      for (Kind kind : round()) {
         if (System.nanoTime() < end && ledger.isSound()) {
           strike(kind);
         }
       }
     }
-    over = true;
-    for (Thread client : clients) {
-      client.join();
-    }
+    clients.stop();
     for (int number = 1; number <= MANAGERS; number++) {
       String all = managers.get(number - 1).require("all");
       ledger.check("manager " + number, new TreeSet<>(Set.of(all.split(","))));
@@ -124,7 +122,8 @@ final class FaultRun implements AutoCloseable {
     ledger.confirm("first");
   }
 
-  private List<Kind> kinds() {
+  /** Each kind once, in random order; but even a short run replaces a leader. */
+  private List<Kind> round() {
     List<Kind> kinds = new ArrayList<>();
     if (onlyPauses) {
       kinds.add(new Kind("paused", (manager, millis) -> pauseLeader(millis)));
@@ -136,6 +135,20 @@ final class FaultRun implements AutoCloseable {
     if (privileged) {
       kinds.add(new Kind("cut off", this::cutOff));
       kinds.add(new Kind("without room", (manager, millis) -> fill(millis)));
+    }
+    Collections.shuffle(kinds, random);
+    kinds.add(
+        0,
+        new Kind(
+            "stopped as the leader and replaced",
+            (any, millis) -> replaceLeader(this::stop, this::resume, millis)));
+    Switchboard cables = network;
+    if (cables != null) {
+      kinds.add(
+          0,
+          new Kind(
+              "cut off as the leader and replaced",
+              (any, millis) -> replaceLeader(cables::pull, cables::plugIn, millis)));
     }
     return kinds;
   }
@@ -177,27 +190,6 @@ final class FaultRun implements AutoCloseable {
     return managers.get(number - 1).ask(line);
   }
 
-  private void writeAndRead(int number, Random choice) {
-    for (int count = 1; !over; count++) {
-      String write = "m" + number + "-" + count;
-      if (!ask(number, "write " + write).startsWith("OK")) {
-        ledger.doubt();
-      } else {
-        ledger.confirm(write);
-        int other = 1 + (number + choice.nextInt(MANAGERS - 1)) % MANAGERS;
-        if (ask(other, "has " + write).equals("OK false")) {
-          ledger.violation(
-              "manager " + other + " did not show " + write + " once it was confirmed");
-        }
-      }
-      try {
-        Thread.sleep(WRITE_PAUSE_MILLIS);
-      } catch (InterruptedException stop) {
-        return;
-      }
-    }
-  }
-
   private void kill(int manager, long millis) throws IOException, InterruptedException {
     managers.get(manager - 1).kill();
     Thread.sleep(millis);
@@ -205,18 +197,64 @@ final class FaultRun implements AutoCloseable {
   }
 
   private void pause(int manager, long millis) throws IOException, InterruptedException {
-    managers.get(manager - 1).signal("STOP");
+    stop(manager);
     Thread.sleep(millis);
+    resume(manager);
+  }
+
+  private void stop(int manager) throws IOException, InterruptedException {
+    managers.get(manager - 1).signal("STOP");
+  }
+
+  private void resume(int manager) throws IOException, InterruptedException {
     managers.get(manager - 1).signal("CONT");
   }
 
-  private void pauseLeader(long millis) throws IOException, InterruptedException {
-    String leader = managers.get(0).require("leader");
-    pause(Integer.parseInt(leader.substring(1)), millis);
-    String next = managers.get(0).require("leader");
-    if (!next.equals(leader)) {
-      ledger.violation(next + " leads after a pause of " + leader);
+  /** The number of the manager that leads, once the swarm's state names exactly one. */
+  private int leader() throws InterruptedException {
+    long end = System.nanoTime() + RECOVERY.toNanos();
+    String answer = ask(1, "leader");
+    while (!answer.matches("OK m\\d")) {
+      if (System.nanoTime() > end) {
+        throw new IllegalStateException("no manager leads: " + answer);
+      }
+      Thread.sleep(50);
+      answer = ask(1, "leader");
     }
+    return Integer.parseInt(answer.substring("OK m".length()));
+  }
+
+  private void pauseLeader(long millis) throws IOException, InterruptedException {
+    int leader = leader();
+    pause(leader, millis);
+    int next = leader();
+    if (next != leader) {
+      ledger.violation("m" + next + " leads after a pause of m" + leader);
+    }
+  }
+
+  /**
+   * Isolates an idle leader until the others have confirmed a write, and then for that long. This
+   * is when a stale read is most likely: the leader has no sign that its state is old.
+   */
+  private void replaceLeader(Step isolate, Step restore, long millis)
+      throws IOException, InterruptedException {
+    int leader = leader();
+    clients.writeTo(any -> false);
+    Thread.sleep(IDLE_MILLIS);
+    isolate.on(leader);
+    int before = ledger.count();
+    clients.writeTo(other -> !other.equals(managers.get(leader - 1)));
+    long end = System.nanoTime() + RECOVERY.toNanos();
+    while (ledger.count() == before && System.nanoTime() < end) {
+      Thread.sleep(10);
+    }
+    if (ledger.count() == before) {
+      ledger.violation("no write was confirmed while m" + leader + " was isolated");
+    }
+    Thread.sleep(millis);
+    restore.on(leader);
+    clients.writeTo(any -> true);
   }
 
   private void cutOff(int manager, long millis) throws IOException, InterruptedException {
@@ -257,8 +295,8 @@ final class FaultRun implements AutoCloseable {
 
   @Override
   public void close() throws IOException, InterruptedException {
-    over = true;
     managers.forEach(ManagerProcess::close);
+    clients.stop();
     if (mounted) {
       Commands.run("umount", directory.resolve("m" + ON_SMALL_DISK).toString());
     }

@@ -7,6 +7,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A {@link ManagerProgram} that runs, or was killed and can be started again. */
 final class ManagerProcess implements AutoCloseable {
@@ -14,25 +20,46 @@ final class ManagerProcess implements AutoCloseable {
   private final Path errors;
   private volatile Connection connection;
 
-  /** One life of the process. Commands wait in line, each for the answer to the one before. */
-  private record Connection(Process process, BufferedReader out, PrintWriter in) {
+  /** One life of the process. Commands are numbered, and answered in any order. */
+  private static final class Connection {
+    private static final String ENDED = "ERR the process has ended";
+    private static final Pattern ANSWER = Pattern.compile("#(\\d+) (.*)");
 
-    synchronized String ask(String line) {
-      in.println(line);
-      try {
-        return nextAnswer();
-      } catch (IOException ended) {
-        return "ERR the process has ended";
-      }
+    private final Process process;
+    private final PrintWriter in;
+    private final AtomicLong numbers = new AtomicLong();
+    private final Map<Long, CompletableFuture<String>> waiting = new ConcurrentHashMap<>();
+    private volatile boolean ended;
+
+    Connection(Process process) {
+      this.process = process;
+      this.in = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
     }
 
-    String nextAnswer() throws IOException {
-      for (String line = out.readLine(); line != null; line = out.readLine()) {
-        if (line.startsWith("OK") || line.startsWith("ERR")) { // log lines may stand between
-          return line;
+    String ask(String line) {
+      long number = numbers.incrementAndGet();
+      CompletableFuture<String> answer = new CompletableFuture<>();
+      waiting.put(number, answer);
+      in.println("#" + number + " " + line);
+      String text = ended ? ENDED : answer.join();
+      waiting.remove(number);
+      return text;
+    }
+
+    void readAnswers() {
+      try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
+        for (String line = out.readLine(); line != null; line = out.readLine()) {
+          Matcher answer = ANSWER.matcher(line); // log lines may stand between
+          var asked = answer.matches() ? waiting.get(Long.valueOf(answer.group(1))) : null;
+          if (asked != null) {
+            asked.complete(answer.group(2));
+          }
         }
+      } catch (IOException killed) {
+        // the same as the end of its output
       }
-      return "ERR the process has ended";
+      ended = true;
+      waiting.values().forEach(asked -> asked.complete(ENDED));
     }
   }
 
@@ -65,12 +92,9 @@ final class ManagerProcess implements AutoCloseable {
         new ProcessBuilder(command)
             .redirectError(ProcessBuilder.Redirect.appendTo(errors.toFile()))
             .start();
-    Connection fresh =
-        new Connection(
-            process,
-            process.inputReader(StandardCharsets.UTF_8),
-            new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true));
-    if (!fresh.nextAnswer().startsWith("OK")) {
+    Connection fresh = new Connection(process);
+    new Thread(fresh::readAnswers, "answers-" + process.pid()).start();
+    if (!fresh.ask("ping").startsWith("OK")) {
       throw new IOException("a manager did not start: see " + errors);
     }
     return fresh;
@@ -92,7 +116,7 @@ final class ManagerProcess implements AutoCloseable {
 
   /** As {@code kill -9}. */
   void kill() {
-    connection.process().destroyForcibly().onExit().join();
+    connection.process.destroyForcibly().onExit().join();
   }
 
   void restart() throws IOException {
@@ -102,7 +126,7 @@ final class ManagerProcess implements AutoCloseable {
 
   /** Sends a signal by name, as {@code STOP}. */
   void signal(String name) throws IOException, InterruptedException {
-    Commands.run("kill", "-" + name, String.valueOf(connection.process().pid()));
+    Commands.run("kill", "-" + name, String.valueOf(connection.process.pid()));
   }
 
   @Override

@@ -12,11 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 
 /**
- * A manager in a process of its own: obeys one command a line on its standard input, and answers
- * each with a line that begins with {@code OK} or {@code ERR}. Ends with its input.
+ * A manager in a process of its own: obeys one numbered command a line on its standard input,
+ * several at a time, and answers each with its number and {@code OK} or {@code ERR}. Ends with its
+ * input.
  */
 final class ManagerProgram {
   private final SwarmNode node;
@@ -32,9 +35,10 @@ final class ManagerProgram {
         BufferedReader in =
             new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       ManagerProgram program = new ManagerProgram(node);
-      System.out.println("OK");
+      Executor threads = Executors.newCachedThreadPool();
       for (String line = in.readLine(); line != null; line = in.readLine()) {
-        System.out.println(program.answer(line));
+        String[] command = line.split(" ", 2);
+        threads.execute(() -> System.out.println(command[0] + " " + program.answer(command[1])));
       }
     }
     System.exit(0);
@@ -58,6 +62,7 @@ final class ManagerProgram {
 
   private String obey(List<String> words) {
     return switch (words.get(0)) {
+      case "ping" -> "";
       case "init" -> node.init().toString();
       case "address" -> node.address();
       case "token" -> node.joinToken(NodeRole.MANAGER);
