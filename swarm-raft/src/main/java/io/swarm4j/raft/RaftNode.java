@@ -11,11 +11,12 @@ import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.raft.internal.ratis.HostGuard;
 import io.swarm4j.raft.internal.ratis.LateEntries;
 import io.swarm4j.raft.internal.ratis.LeaderWatch;
+import io.swarm4j.raft.internal.ratis.MemberWatch;
 import io.swarm4j.raft.internal.ratis.OpenConnections;
 import io.swarm4j.raft.internal.ratis.PeerConnections;
 import io.swarm4j.raft.internal.ratis.QuorumCheck;
-import io.swarm4j.raft.internal.ratis.RatisClasses;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
+import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
 import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
@@ -105,7 +106,7 @@ final class RaftNode implements AutoCloseable {
     DiskSpace.check(options.directory());
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
-      RatisClasses.loadTransport();
+      TransportInitializer.run();
       companions = MemberResolver.use(options.group().toString(), tcp.addresses());
     }
     RaftProperties properties = RatisSettings.properties(options);
@@ -134,7 +135,9 @@ final class RaftNode implements AutoCloseable {
       division = own;
       known.begin(own::lastCommitted);
       Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
-      closeFirst(new MemberWatch(options.directory(), own, looks, events)::close);
+      closeFirst(
+          new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, looks, events)
+              ::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
         closeFirst(new OpenConnections(new PeerConnections(built, group, own), loop)::close);

@@ -1,25 +1,24 @@
-package io.swarm4j.raft;
+package io.swarm4j.raft.internal.ratis;
 
-import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.time.Loop;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Health check of a running member, for the two failures that nothing reports: its directory was
- * deleted, so that it writes to files that cannot be opened any more, or Ratis has closed it.
+ * Health check of a running member, for the two failures that Ratis does not report: its directory
+ * was deleted, so that it writes to files that cannot be opened any more, or Ratis has closed it.
  */
-final class MemberWatch implements AutoCloseable {
+public final class MemberWatch implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
-  private final Path directory;
+  private final BooleanSupplier deleted;
   private final Division division;
   private final Loop loop;
   private final Findings findings;
 
   /** Told of one finding at most, on the loop. */
-  interface Findings {
+  public interface Findings {
     void directoryDeleted();
 
     /** Ratis has closed a member whose configuration names it. */
@@ -35,10 +34,11 @@ final class MemberWatch implements AutoCloseable {
   /**
    * Begins at once.
    *
+   * @param deleted whether the member's directory is gone
    * @param loop ends with this
    */
-  MemberWatch(Path directory, Division division, Loop loop, Findings findings) {
-    this.directory = directory;
+  public MemberWatch(BooleanSupplier deleted, Division division, Loop loop, Findings findings) {
+    this.deleted = deleted;
     this.division = division;
     this.loop = loop;
     this.findings = findings;
@@ -47,7 +47,7 @@ final class MemberWatch implements AutoCloseable {
 
   private void look() {
     LifeCycle.State state = division.state();
-    if (MemberFile.isMissing(directory)) {
+    if (deleted.getAsBoolean()) {
       findings.directoryDeleted();
     } else if (state.isClosingOrClosed() && division.isInGroup()) {
       findings.closedInGroup();

@@ -10,12 +10,12 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
  * <p>The classes of its shaded Netty depend on each other in cycles. Two members that start at the
  * same time would initialize them from different ends, and deadlock.
  */
-public final class RatisClasses {
+public final class TransportInitializer {
 
-  private RatisClasses() {}
+  private TransportInitializer() {}
 
   /** Loads the transport's classes and native libraries; before a server is built. */
-  public static synchronized void loadTransport() {
+  public static synchronized void run() {
     HostGuard.raise();
     initialize(GrpcFactory.class); // sets properties that Netty reads
     initialize(OpenSsl.class);

@@ -1,0 +1,151 @@
+package io.swarm4j.raft.internal.ratis;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.TimeDuration;
+
+/**
+ * Ratis servers on loopback without any workaround but {@link HostGuard}. Only member a stands for
+ * election, and no later timeout or heartbeat falls within a test.
+ */
+final class PlainRatis implements AutoCloseable {
+  private static final TimeDuration NEVER = TimeDuration.valueOf(1, TimeUnit.HOURS);
+  private static final TimeDuration SOON = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
+
+  final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
+  Supplier<StateMachine> stateMachines = Readable::new;
+  private final Path directory;
+  private final List<RaftPeer> peers = new ArrayList<>();
+  private final List<RaftServer> servers = new ArrayList<>();
+
+  private static final class Readable extends BaseStateMachine {
+    @Override
+    public CompletableFuture<Message> query(Message request) {
+      return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+  }
+
+  PlainRatis(Path directory) {
+    TransportInitializer.run();
+    this.directory = directory;
+  }
+
+  /** Adds a member to the group, and holds its port. */
+  ServerSocket reserve(String id) throws IOException {
+    ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    peers.add(
+        RaftPeer.newBuilder().setId(id).setAddress("127.0.0.1:" + port.getLocalPort()).build());
+    return port;
+  }
+
+  /** Adds members to the group. */
+  PlainRatis of(String... ids) throws IOException {
+    for (String id : ids) {
+      reserve(id).close();
+    }
+    return this;
+  }
+
+  Path folder(String id) {
+    return directory.resolve(id).resolve(group.getUuid().toString());
+  }
+
+  RaftServer.Division start(String id) throws IOException {
+    RaftPeer peer =
+        peers.stream().filter(one -> one.getId().toString().equals(id)).findFirst().orElseThrow();
+    RaftProperties properties = new RaftProperties();
+    RaftServerConfigKeys.setStorageDir(properties, List.of(directory.resolve(id).toFile()));
+    GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
+    GrpcConfigKeys.Server.setPort(
+        properties, Integer.parseInt(peer.getAddress().substring("127.0.0.1:".length())));
+    TimeDuration first = id.equals("a") ? SOON : NEVER;
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, first);
+    RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, NEVER);
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, NEVER.multiply(2));
+    RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
+    RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+    RaftServer server =
+        RaftServer.newBuilder()
+            .setServerId(peer.getId())
+            .setGroup(RaftGroup.valueOf(group, peers))
+            .setStateMachineRegistry(any -> stateMachines.get())
+            .setProperties(properties)
+            .setOption(RaftStorage.StartupOption.RECOVER)
+            .build();
+    servers.add(server);
+    server.start();
+    return server.getDivision(group);
+  }
+
+  /** Starts member a, and waits until it leads. */
+  RaftServer.Division lead() throws Exception {
+    RaftServer.Division leader = start("a");
+    await(leader.getInfo()::isLeaderReady);
+    return leader;
+  }
+
+  CompletableFuture<RaftClientReply> submit(RaftServer.Division to, RaftClientRequest.Type type)
+      throws IOException {
+    return to.getRaftServer()
+        .submitClientRequestAsync(
+            RaftClientRequest.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(to.getId())
+                .setGroupId(group)
+                .setMessage(Message.valueOf("x"))
+                .setType(type)
+                .build());
+  }
+
+  /** Ratis has no listeners for these conditions; the test's timeout ends the wait. */
+  static void await(Callable<Boolean> condition) throws Exception {
+    while (!condition.call()) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+    }
+  }
+
+  @Override
+  public void close() {
+    servers.stream()
+        .map(one -> CompletableFuture.runAsync(() -> close(one), work -> new Thread(work).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+  }
+
+  private static void close(RaftServer server) {
+    try {
+      server.close();
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package io.swarm4j.raft.internal.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.net.ServerSocket;
+import java.net.SocketTimeoutException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Properties;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.MetadataProto;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.statemachine.TransactionContext;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Canaries: each shows on plain Ratis the behaviour that a workaround exists for. When one fails
+ * after an upgrade of Ratis, delete it together with the class that it names.
+ */
+@Tag("slow")
+@Timeout(60)
+class RatisBehaviourTest {
+  /** How long Ratis gets to do what it is expected not to do. A slow machine fails no test. */
+  private static final int GRACE_MILLIS = 300;
+
+  @TempDir private Path directory;
+  private PlainRatis ratis;
+
+  @BeforeEach
+  void makeGroup() {
+    ratis = new PlainRatis(directory);
+  }
+
+  @AfterEach
+  void close() {
+    ratis.close();
+    ExitUtils.clear();
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityAnswersReadsAtAnIndexThatWasConfirmedOnce() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    RaftServer.Division leader = ratis.lead();
+    assertThat(ratis.submit(leader, RaftClientRequest.readRequestType()).get().isSuccess())
+        .isTrue();
+
+    follower.getRaftServer().close();
+
+    assertThat(ratis.submit(leader, RaftClientRequest.readRequestType()))
+        .as(needs(QuorumCheck.class))
+        .succeedsWithin(30, TimeUnit.SECONDS)
+        .matches(reply -> reply.isSuccess());
+  }
+
+  @Test
+  void aFollowerKeepsALeaderWhoseConnectionsHaveClosed() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    RaftServer.Division leader = ratis.lead();
+
+    leader.getRaftServer().close();
+
+    assertStays(LeaderWatch.class, () -> leader.getId().equals(follower.getInfo().getLeaderId()));
+  }
+
+  @Test
+  void aFollowerLearnsOfACommitOnlyWithTheNextHeartbeat() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    RaftServer.Division leader = ratis.lead();
+
+    // A leader's first heartbeats may carry a commit, so one late commit of several is enough.
+    boolean late = false;
+    for (int tries = 0; tries < 10 && !late; tries++) {
+      long index = ratis.submit(leader, RaftClientRequest.writeRequestType()).get().getLogIndex();
+      late = stays(() -> follower.getRaftLog().getLastCommittedIndex() < index);
+    }
+
+    assertThat(late).as(needs(CommitNotifier.class)).isTrue();
+  }
+
+  @Test
+  void aFollowerDoesNotConnectToTheOtherFollowers() throws Exception {
+    try (ServerSocket other = ratis.reserve("c")) {
+      RaftServer.Division follower = ratis.of("a", "b").start("b");
+      follower.getRaftServer().appendEntries(entries(follower, 1));
+
+      other.setSoTimeout(GRACE_MILLIS);
+      assertThatThrownBy(other::accept, needs(OpenConnections.class))
+          .isInstanceOf(SocketTimeoutException.class);
+    }
+  }
+
+  @Test
+  void aFollowerRefusesNewEntriesBehindOneThatItHasCommitted() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    RaftServer server = follower.getRaftServer();
+    assertThat(server.appendEntries(entries(follower, 2)).getResult())
+        .isEqualTo(AppendResult.SUCCESS);
+
+    assertThat(server.appendEntries(entries(follower, 4)).getResult())
+        .as(needs(DuplicateAppendFilter.class))
+        .isEqualTo(AppendResult.INCONSISTENCY);
+  }
+
+  @Test
+  void entriesForAClosingMemberAreLoggedAsErrors() throws Exception {
+    RaftServer.Division follower = ratis.of("a", "b").start("b");
+    AppendEntriesRequestProto request = entries(follower, 1);
+    follower.close();
+
+    List<String> errors =
+        logged(
+            Level.ERROR,
+            () ->
+                assertThatThrownBy(() -> follower.getRaftServer().appendEntries(request))
+                    .isInstanceOf(IOException.class));
+
+    assertThat(errors)
+        .as(needs(LateEntries.class))
+        .anyMatch(line -> line.contains("appendEntries"));
+  }
+
+  @Test
+  void anOrdinaryStartLogsDozensOfLines() throws Exception {
+    assertThat(logged(Level.INFO, () -> ratis.of("b").start("b")))
+        .as(needs(QuietLoggers.class))
+        .hasSizeGreaterThan(24);
+  }
+
+  @Test
+  void aMemberIsClosedWithoutNoticeWhenApplyingThrows() throws Exception {
+    List<String> notices = new CopyOnWriteArrayList<>();
+    ratis.stateMachines =
+        () ->
+            new BaseStateMachine() {
+              @Override
+              public CompletableFuture<Message> applyTransaction(TransactionContext entry) {
+                throw new IllegalStateException("not now");
+              }
+
+              @Override
+              public void notifyLogFailed(Throwable cause, LogEntryProto entry) {
+                notices.add("log failed");
+              }
+
+              @Override
+              public void notifyServerShutdown(RoleInfoProto role, boolean wholeServer) {
+                notices.add("shutdown");
+              }
+            };
+    RaftServer.Division member = ratis.of("a").lead();
+
+    var unused = ratis.submit(member, RaftClientRequest.writeRequestType());
+
+    PlainRatis.await(() -> member.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING);
+    assertStays(MemberWatch.class, notices::isEmpty);
+  }
+
+  @Test
+  void everyFolderThatIsNamedByAUuidBecomesAMember() throws Exception {
+    UUID other = UUID.randomUUID();
+    Files.createDirectories(ratis.folder("b").resolveSibling(other.toString()));
+
+    assertThat(ratis.of("b").start("b").getRaftServer().getGroupIds())
+        .as(needs(GroupFolders.class))
+        .contains(RaftGroupId.valueOf(other));
+  }
+
+  @Test
+  void aTakenPortIsAReasonToEndTheJvm() throws Exception {
+    try (ServerSocket taken = ratis.reserve("b")) {
+      assertThatThrownBy(() -> ratis.start("b"), needs(BindCheck.class))
+          .isInstanceOf(ExitUtils.ExitException.class)
+          .hasMessageNotContaining(String.valueOf(taken.getLocalPort()));
+    }
+  }
+
+  @Test
+  void loadingRatisTakesOverTheHandlerOfUncaughtExceptions() throws Exception {
+    UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
+    URL[] jars = {jarOf(ExitUtils.class), jarOf(LoggerFactory.class)};
+    try (URLClassLoader fresh = new URLClassLoader(jars, ClassLoader.getPlatformClassLoader())) {
+      Class<?> exits = fresh.loadClass(ExitUtils.class.getName());
+      exits.getMethod("setTerminateOnUncaughtException", boolean.class).invoke(null, false);
+
+      assertThat(Thread.getDefaultUncaughtExceptionHandler())
+          .as(needs(HostGuard.class))
+          .isNotSameAs(before);
+    } finally {
+      Thread.setDefaultUncaughtExceptionHandler(before);
+    }
+  }
+
+  /** A deadlock of class initializers, a full disk and a power failure cannot be staged here. */
+  @Test
+  void theVersionIsTheOneWhoseSourcesWereReviewed() throws IOException {
+    Properties artifact = new Properties();
+    try (InputStream in =
+        ExitUtils.class.getResourceAsStream(
+            "/META-INF/maven/org.apache.ratis/ratis-common/pom.properties")) {
+      artifact.load(in);
+    }
+
+    assertThat(artifact.getProperty("version"))
+        .as("review TransportInitializer, DiskSpace, LogFiles and RaftSnapshots.syncReceived")
+        .isEqualTo("3.3.0");
+  }
+
+  private static String needs(Class<?> workaround) {
+    return "Ratis needs " + workaround.getSimpleName();
+  }
+
+  private static void assertStays(Class<?> workaround, Callable<Boolean> condition)
+      throws Exception {
+    assertThat(stays(condition)).as(needs(workaround)).isTrue();
+  }
+
+  private static boolean stays(Callable<Boolean> condition) throws Exception {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(GRACE_MILLIS);
+    PlainRatis.await(() -> !condition.call() || System.nanoTime() - end > 0);
+    return condition.call();
+  }
+
+  /** What member a would send as the leader: the first entries, all committed. */
+  private static AppendEntriesRequestProto entries(RaftServer.Division to, int count) {
+    AppendEntriesRequestProto.Builder request =
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(Division.of(to).header(RaftPeerId.valueOf("a"), to.getId()))
+            .setLeaderTerm(1)
+            .setLeaderCommit(count - 1);
+    for (int index = 0; index < count; index++) {
+      request.addEntries(
+          LogEntryProto.newBuilder()
+              .setTerm(1)
+              .setIndex(index)
+              .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(index - 1)));
+    }
+    return request.build();
+  }
+
+  /** What Ratis logs from that level on while the work runs. */
+  private static List<String> logged(Level level, Callable<?> work) throws Exception {
+    List<String> lines = new CopyOnWriteArrayList<>();
+    AppenderBase<ILoggingEvent> collector =
+        new AppenderBase<>() {
+          @Override
+          protected void append(ILoggingEvent event) {
+            lines.add(event.getFormattedMessage());
+          }
+        };
+    collector.start();
+    Logger logger = (Logger) LoggerFactory.getLogger("org.apache.ratis");
+    Level before = logger.getLevel();
+    logger.setLevel(level);
+    logger.setAdditive(false);
+    logger.addAppender(collector);
+    try {
+      work.call();
+    } finally {
+      logger.detachAppender(collector);
+      logger.setAdditive(true);
+      logger.setLevel(before);
+    }
+    return lines;
+  }
+
+  private static URL jarOf(Class<?> type) {
+    return type.getProtectionDomain().getCodeSource().getLocation();
+  }
+}
