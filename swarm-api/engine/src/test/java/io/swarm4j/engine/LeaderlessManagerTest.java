@@ -11,6 +11,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -72,8 +73,12 @@ class LeaderlessManagerTest {
   }
 
   private static void awaitNoLeader(Requests requests) {
+    awaitUnready(requests, "no manager leads");
+  }
+
+  private static void awaitUnready(Requests requests, String reason) {
     String reasons = "";
-    while (!reasons.contains("no manager leads")) { // the time limit of the test ends it
+    while (!reasons.contains(reason)) { // the time limit of the test ends it
       reasons = new String(requests.get("/readyz").raw().body(), UTF_8);
     }
   }
@@ -107,6 +112,17 @@ class LeaderlessManagerTest {
     assertThat(swarm.at("/Error").asText()).contains("no manager leads");
     assertThat(swarm.at("/ControlAvailable").asBoolean()).isTrue();
     assertThat(swarm.at("/NodeID").asText()).isEqualTo(second.id().toString());
+  }
+
+  @Test
+  void aManagerWhoseLogHasEndedIsNeitherHealthyNorReady() throws Exception {
+    Requests requests = serve(EngineApi.of(NodeSeat.of(second)));
+
+    Files.delete(folder.resolve("m2/raft/member"));
+
+    awaitUnready(requests, "takes no part in the swarm");
+    assertThat(requests.get("/readyz").status()).isEqualTo(503);
+    assertThat(requests.get("/healthz").status()).isEqualTo(503);
   }
 
   @Test

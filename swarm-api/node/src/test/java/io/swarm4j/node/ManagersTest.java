@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +83,14 @@ class ManagersTest {
     }
 
     assertThat(first.swarm().services().get("web").history()).hasSize(3);
+  }
+
+  @Test
+  void anElectionTimeoutOutOfRangeIsRefused() {
+    for (Duration timeout : List.of(Duration.ofMillis(99), Duration.ofSeconds(61))) {
+      assertThatThrownBy(() -> nodes.builder("m").electionTimeout(timeout))
+          .hasMessageContainingAll("electionTimeout", "between 100ms and 1m");
+    }
   }
 
   private static boolean becomes(SwarmNode manager, NodeId id, NodeRole role) {

@@ -7,6 +7,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,22 @@ class SettingsTest {
     assertThat(read.<String>matchedOptionValue("--listen", "")).isEqualTo("127.0.0.1:2");
     assertThat(read.<String>matchedOptionValue("--advertise", "")).isEqualTo("127.0.0.1:9");
     assertThat(read.<Boolean>matchedOptionValue("--init", false)).isTrue();
+  }
+
+  @Test
+  void theElectionTimeoutIsReadInMilliseconds() throws IOException {
+    ParseResult read = parse(Map.of(), "--config", file("election-timeout = 3000").toString());
+
+    assertThat(read.matchedOptionValue("--election-timeout", Duration.ZERO)).hasSeconds(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"3", "3s", "-1000", "60001", "99999999999"})
+  void anElectionTimeoutOutOfRangeIsRefused(String written) throws IOException {
+    Path file = file("election-timeout = " + written);
+
+    assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
+        .hasMessageContainingAll("election-timeout", "from 100 to 60000", written);
   }
 
   private static Path data(Path file) {
