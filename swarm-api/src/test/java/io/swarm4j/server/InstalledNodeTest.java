@@ -140,6 +140,16 @@ class InstalledNodeTest {
         .satisfies(archive -> assertThat(withFakeJava("node")).contains(archive));
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void withoutALocaleTextIsUtf8() throws Exception {
+    String script = "LC_ALL=C exec \"$0/bin/swarm4j\" \"$(printf 'gr\\303\\274ezi')\"";
+
+    Process process = start(List.of("sh", "-c", script, home.toString()));
+
+    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8)).contains("grüezi");
+  }
+
   private String withFakeJava(String command) throws Exception {
     String script = "JAVA_HOME=\"$0/jdk\" exec \"$0/bin/swarm4j\" " + command;
     Process process = start(List.of("sh", "-c", script, home.toString()));

@@ -130,6 +130,7 @@ final class Launch {
    */
   Process start() {
     List<String> command = command();
+    NativeEncoding.OF_THIS_JVM.requireEncodable(command, env);
     Path dir = workingDir();
     if (!Files.isDirectory(dir) && dir.startsWith(folder.work())) {
       createDirectory(dir);
@@ -168,6 +169,7 @@ final class Launch {
    */
   Optional<ProcessBuilder> beside(ExecSpec spec, @Nullable PseudoTerminal terminal) {
     List<String> words = spec.command().stream().map(this::mapped).toList();
+    NativeEncoding.OF_THIS_JVM.requireEncodable(words, spec.env());
     if (find(words.get(0)).isEmpty()) {
       return Optional.empty();
     }

@@ -1,0 +1,52 @@
+package io.swarm4j.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.model.Reason;
+import java.nio.charset.Charset;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The charset in which the JVM passes arguments and variables to a process. It is that of the
+ * locale, ASCII where none is set, and the JVM silently replaces what it lacks by {@code ?}.
+ */
+record NativeEncoding(Charset charset) {
+  static final NativeEncoding OF_THIS_JVM = new NativeEncoding(ofThisJvm());
+
+  private static Charset ofThisJvm() {
+    if (System.getProperty("os.name", "").startsWith("Windows")) {
+      return UTF_8; // it takes Unicode, whatever the code page
+    }
+    String property = Runtime.version().feature() < 18 ? "file.encoding" : "sun.jnu.encoding";
+    try {
+      return Charset.forName(System.getProperty(property, UTF_8.name()));
+    } catch (IllegalArgumentException unknown) {
+      return UTF_8; // as the JVM does
+    }
+  }
+
+  /**
+   * Refuses what the process would get changed.
+   *
+   * @throws TaskFailure with the place, but not the value, which can be a secret
+   */
+  void requireEncodable(List<String> command, Map<String, String> env) {
+    for (int i = 0; i < command.size(); i++) {
+      requireEncodable(command.get(i), "word " + (i + 1) + " of the command");
+    }
+    env.forEach((name, value) -> requireEncodable(name + "=" + value, "variable " + name));
+  }
+
+  private void requireEncodable(String text, String place) {
+    if (!charset.newEncoder().canEncode(text)) {
+      String message =
+          place
+              + " has characters that this node cannot pass to a process in "
+              + charset
+              + ", the charset of its locale; start the node with LC_ALL=C.UTF-8";
+      throw new TaskFailure(new Reason.StartFailed(message), message);
+    }
+  }
+}
