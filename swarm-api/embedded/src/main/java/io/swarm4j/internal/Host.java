@@ -107,7 +107,8 @@ public final class Host implements AutoCloseable {
 
   /** Decides on services that are created or changed together. */
   public Admission admission(State state, Collection<ServiceSpec> together) {
-    return new Admission(state, spec -> nodes.unanswerable(state, spec), together);
+    return new Admission(state, spec -> nodes.unanswerable(state, spec), together)
+        .knowing(options.placement().volumes());
   }
 
   /** What the last deployment of each stack was warned of, by stack. */

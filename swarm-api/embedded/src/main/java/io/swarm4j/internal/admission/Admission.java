@@ -9,6 +9,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -26,6 +27,7 @@ import io.swarm4j.network.dns.MemberNames;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.network.ports.PortConflicts;
 import io.swarm4j.orchestrator.DependencyCycle;
+import io.swarm4j.scheduler.ClusterVolumes;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
 import java.util.ArrayDeque;
@@ -49,6 +51,7 @@ public final class Admission {
   private final Function<ContainerSpec, List<Fault>> unanswerable;
   private final TemplateCheck templates;
   private final Map<String, ServiceSpec> together = new HashMap<>();
+  private boolean clusterVolumes;
 
   /**
    * Admission to a state.
@@ -65,6 +68,12 @@ public final class Admission {
     this.unanswerable = unanswerable;
     this.templates = new TemplateCheck(state);
     together.forEach(spec -> this.together.put(key(spec.name()), spec));
+  }
+
+  /** Admits mounts of cluster volumes, if the program has told the scheduler where they are. */
+  public Admission knowing(ClusterVolumes volumes) {
+    clusterVolumes = !ClusterVolumes.NONE.equals(volumes);
+    return this;
   }
 
   /** Refuses a service that must not be created. */
@@ -121,6 +130,7 @@ public final class Admission {
     labels(spec, MovePolicy::of, check);
     dependencies(spec, check);
     size(spec, self, check);
+    mounts(spec, before, check);
     new QuotaCheck(state, together.values()).check(check, spec, before);
     return check;
   }
@@ -135,6 +145,22 @@ public final class Admission {
         "mode.replicas",
         wanted,
         "at most " + limit + ", the swarm's replicaLimit; raise the limit if you need more");
+  }
+
+  /** No node could mount a cluster volume; a service that was stored with one may keep it. */
+  private void mounts(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
+    List<Mount> mounts = spec.task().container().mounts();
+    for (int i = 0; i < mounts.size() && !clusterVolumes; i++) {
+      Mount mount = mounts.get(i);
+      check.that(
+          mount.type() != Mount.MountType.CLUSTER
+              || (before != null && before.task().container().mounts().contains(mount)),
+          Fault.Code.UNSUPPORTED,
+          "task.container.mounts[" + i + "].type",
+          "cluster",
+          "volume: cluster (CSI) volumes are not supported; use a named volume with the label"
+              + " swarm4j.moves.local-data=requires, or a volume driver for shared storage");
+    }
   }
 
   private static int wanted(ServiceSpec spec) {
