@@ -45,4 +45,8 @@ module io.swarm4j.core {
       io.swarm4j.network,
       io.swarm4j.process,
       io.swarm4j.server;
+  exports io.swarm4j.volume.internal to
+      io.swarm4j,
+      io.swarm4j.engine,
+      io.swarm4j.scheduler;
 }

@@ -35,7 +35,9 @@ public interface History {
    */
   List<HistoryEntry> ofNode(String node);
 
-  /** What happened to a service, task or node, the oldest first; empty if it is not known. */
+  /**
+   * What happened to a service, task, node or volume, the oldest first; empty if it is not known.
+   */
   List<HistoryEntry> of(Id id);
 
   /**
@@ -47,9 +49,9 @@ public interface History {
   List<HistoryEntry> during(Instant after, Instant upTo);
 
   /**
-   * The services, nodes and tasks as they were after a revision. Networks, settings and the
-   * progress of jobs are those of now, secrets and configs are left out, and so are the addresses
-   * of tasks that are gone.
+   * The services, nodes, tasks and volumes as they were after a revision. Networks, settings and
+   * the progress of jobs are those of now, secrets and configs are left out, and so are the
+   * addresses of tasks that are gone.
    *
    * @throws io.swarm4j.model.NotFoundException if the history begins later, or the revision is not
    *     reached yet

@@ -133,7 +133,7 @@ public interface Nodes {
 
   /**
    * The named volumes that a node keeps for its tasks. One that a task has cannot be removed; nodes
-   * with a container engine leave volumes to that.
+   * with a container engine leave volumes to that. {@link Swarm#volumes} has those of all nodes.
    *
    * @throws io.swarm4j.model.UnavailableException if the node runs in another process
    */

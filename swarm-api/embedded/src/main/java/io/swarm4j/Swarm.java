@@ -21,6 +21,7 @@ import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.internal.api.TasksApi;
+import io.swarm4j.internal.api.VolumesApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.model.Check;
@@ -146,6 +147,11 @@ public final class Swarm implements AutoCloseable {
 
   public Configs configs() {
     return new ConfigsApi(engine);
+  }
+
+  /** Which node has which volume. */
+  public SwarmVolumes volumes() {
+    return new VolumesApi(engine);
   }
 
   public Stacks stacks() {

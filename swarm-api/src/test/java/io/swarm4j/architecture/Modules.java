@@ -21,6 +21,7 @@ final class Modules {
           "event",
           "stream",
           "text",
+          "volume",
           "sim");
   static final String[] SCHEDULER = packages("scheduler");
   static final String[] NETWORK = packages("network");

@@ -1,7 +1,8 @@
 package io.swarm4j.model;
 
 /** An object of the replicated state. */
-public sealed interface StoreObject permits Cluster, Config, Network, Node, Secret, Service, Task {
+public sealed interface StoreObject
+    permits Cluster, Config, Network, Node, Secret, Service, Task, Volume {
 
   /** Its identity, unique over all objects. */
   Id id();

@@ -42,6 +42,13 @@ final class PlacementCheck {
 
   /** Whether a new task can start beside those that the slot has. */
   boolean canStartBeside(SlotKey slot, List<Task> old) {
+    if (LocalData.isKept(spec)) {
+      NodeId home = LocalData.home(state, service.id(), slot);
+      Node node = home == null ? null : state.node(home);
+      if (node != null && !takes(node, Set.of()) && node.id().equals(oneAfter(old))) {
+        return false; // it takes the old task's room rather than leave its data
+      }
+    }
     for (Task task : old) { // most often it is there
       Node own = task.nodeId() == null ? null : state.node(task.nodeId());
       if (own != null && takes(own, Set.of())) {

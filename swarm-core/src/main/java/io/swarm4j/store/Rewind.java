@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes back from a state, commit by commit, as far as its history reaches. Only tasks, services and
- * nodes go back. Not thread-safe.
+ * Goes back from a state, commit by commit, as far as its history reaches. Only tasks, services,
+ * nodes and volumes go back. Not thread-safe.
  */
 @Internal
 public final class Rewind {

@@ -17,6 +17,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +52,10 @@ public interface State {
 
   @Nullable Config config(ConfigId id);
 
+  default @Nullable Volume volume(VolumeId id) {
+    return null;
+  }
+
   /** Any object by its id. */
   default @Nullable StoreObject object(Id id) {
     if (id instanceof TaskId task) {
@@ -64,6 +70,8 @@ public interface State {
       return secret(secret);
     } else if (id instanceof ConfigId config) {
       return config(config);
+    } else if (id instanceof VolumeId volume) {
+      return volume(volume);
     }
     return cluster().id().equals(id) ? cluster() : null;
   }
@@ -89,6 +97,20 @@ public interface State {
   List<Secret> secrets();
 
   List<Config> configs();
+
+  /** All volumes; empty below feature level 3. */
+  default List<Volume> volumes() {
+    return List.of();
+  }
+
+  /**
+   * The volumes on which this slot of any service has a claim.
+   *
+   * @param source see {@link Volume.Claim#source}
+   */
+  default List<Volume> volumesClaimed(String source, SlotKey slot) {
+    return List.of();
+  }
 
   /** All tasks; costs time and memory in proportion to their number. */
   List<Task> tasks();

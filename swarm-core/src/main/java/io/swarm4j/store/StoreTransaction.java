@@ -20,6 +20,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.store.history.Noted;
@@ -64,6 +66,7 @@ public final class StoreTransaction implements Transaction {
   private PersistentMap<NetworkId, Network> networks;
   private PersistentMap<SecretId, Secret> secrets;
   private PersistentMap<ConfigId, Config> configs;
+  private VolumeTable volumes;
   private PersistentMap<Name, Id> names;
   private @Nullable Meta lastMeta;
   private boolean deleted;
@@ -92,6 +95,7 @@ public final class StoreTransaction implements Transaction {
     this.networks = base.networks();
     this.secrets = base.secrets();
     this.configs = base.configs();
+    this.volumes = base.volumes();
     this.names = base.names();
   }
 
@@ -225,6 +229,8 @@ public final class StoreTransaction implements Transaction {
       if (latest == null || latest.version() <= config.version()) {
         names = names.put(Name.of(Name.Kind.CONFIG, config.spec().name()), config.id());
       }
+    } else if (object instanceof Volume volume) {
+      volumes = volumes.put(volume);
     } else {
       cluster = (Cluster) object;
     }
@@ -278,6 +284,8 @@ public final class StoreTransaction implements Transaction {
             .max(Comparator.comparingInt(Config::version))
             .ifPresent(latest -> remember(Name.Kind.CONFIG, latest.spec().name(), latest.id()));
       }
+    } else if (id instanceof VolumeId volume) {
+      volumes = volumes.remove(volume);
     } else {
       throw new IllegalArgumentException("the cluster object cannot be deleted");
     }
@@ -396,10 +404,11 @@ public final class StoreTransaction implements Transaction {
         && nodes == base.nodes()
         && networks == base.networks()
         && secrets == base.secrets()
-        && configs == base.configs();
+        && configs == base.configs()
+        && volumes == base.volumes();
   }
 
-  /** An earlier state, made of a later one and the tasks, services and nodes that differ. */
+  /** An earlier state, made of a later one and the objects that differ. */
   static View past(Tables later, long revision, Map<Id, Optional<StoreObject>> differing) {
     StoreTransaction tx =
         new StoreTransaction(later.withoutPayloads(), revision, Instant.EPOCH, Integer.MAX_VALUE);
@@ -426,6 +435,7 @@ public final class StoreTransaction implements Transaction {
             networks,
             secrets,
             configs,
+            volumes,
             frozen.slots(),
             frozen.onNode(),
             names,
@@ -452,6 +462,7 @@ public final class StoreTransaction implements Transaction {
     networks = to.networks();
     secrets = to.secrets();
     configs = to.configs();
+    volumes = to.volumes();
     names = to.names();
     journal.subList(savepoint.journalSize, journal.size()).clear();
     requests.subList(savepoint.requestCount, requests.size()).clear();
@@ -557,6 +568,21 @@ public final class StoreTransaction implements Transaction {
   @Override
   public List<Config> configs() {
     return listed(configs);
+  }
+
+  @Override
+  public @Nullable Volume volume(VolumeId id) {
+    return volumes.byId().get(id);
+  }
+
+  @Override
+  public List<Volume> volumes() {
+    return listed(volumes.byId());
+  }
+
+  @Override
+  public List<Volume> volumesClaimed(String source, SlotKey slot) {
+    return volumes.claimed(source, slot);
   }
 
   @Override

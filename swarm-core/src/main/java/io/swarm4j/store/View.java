@@ -16,6 +16,8 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +63,7 @@ public final class View implements State {
     all.addAll(networks());
     all.addAll(secrets());
     all.addAll(configs());
+    all.addAll(volumes());
     all.addAll(services());
     all.addAll(tasks());
     return all;
@@ -110,6 +113,7 @@ public final class View implements State {
             tables.networks(),
             tables.secrets(),
             tables.configs(),
+            none.volumes(),
             none.slots(),
             none.onNode(),
             none.names(),
@@ -198,6 +202,21 @@ public final class View implements State {
   @Override
   public List<Config> configs() {
     return listed(tables.configs());
+  }
+
+  @Override
+  public @Nullable Volume volume(VolumeId id) {
+    return tables.volumes().byId().get(id);
+  }
+
+  @Override
+  public List<Volume> volumes() {
+    return listed(tables.volumes().byId());
+  }
+
+  @Override
+  public List<Volume> volumesClaimed(String source, SlotKey slot) {
+    return tables.volumes().claimed(source, slot);
   }
 
   @Override

@@ -10,11 +10,12 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.orchestrator.Control;
-import io.swarm4j.orchestrator.LocalData;
 import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.VolumeClaims;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -103,7 +104,7 @@ final class SchedulingTurns {
     }
     before.forEach(earlier -> model.putBack(earlier, tx));
     if (check == Checks.PASS) {
-      assign(task, node, model.settle(group, slot, id), CONFIRMED, tx);
+      assign(group, task, node, model.settle(group, slot, id), CONFIRMED, tx);
     } else {
       Reason.NoSuitableNode reason = model.checks.refusalOf(check);
       explain(task, refusal(group, task, node, tx) + Refusals.bareText(reason), reason, tx);
@@ -115,7 +116,7 @@ final class SchedulingTurns {
   private static String refusal(TaskGroup group, Task task, NodeId node, Transaction tx) {
     Node home = tx.node(node);
     return group.keepsData && task.slot() instanceof SlotKey.Numbered && home != null
-        ? LocalData.text(tx, task, home.hostname()) + ": "
+        ? VolumeHomes.text(tx, task, home.hostname()) + ": "
         : "";
   }
 
@@ -145,7 +146,7 @@ final class SchedulingTurns {
         at = 0;
       }
       Task task = tasks[at];
-      if (task == null) {
+      if (task == null || (group.keepsData && bindsToHome(task, tx))) {
         waiting.skip();
         at++;
         continue;
@@ -163,14 +164,23 @@ final class SchedulingTurns {
       waiting.placed();
       at++;
       List<GenericResource> assigned = model.settle(group, slot, task.id());
-      assign(task, model.nodes.idIn(slot), assigned, ASSIGNED, tx);
+      assign(group, task, model.nodes.idIn(slot), assigned, ASSIGNED, tx);
     }
     backlog.served();
   }
 
+  /** Binds a task that requires a volume which has got its home in this very turn. */
+  private static boolean bindsToHome(Task task, Transaction tx) {
+    NodeId home = VolumeHomes.onlyHome(tx, task);
+    if (home != null) {
+      tx.put(task.withNodeId(home));
+    }
+    return home != null;
+  }
+
   /** Takes the node that has the data of a task's slot; -1 if there is none, or it has no room. */
   private int takeHome(TaskGroup group, Task task, Transaction tx) {
-    NodeId home = LocalData.home(tx, task.serviceId(), task.slot());
+    NodeId home = VolumeHomes.home(tx, task);
     int slot = home == null ? -1 : model.nodes.slotOf(home);
     model.rulesFor(group);
     if (slot < 0 || model.checks.firstRefusal(group, slot) != Checks.PASS) {
@@ -199,22 +209,31 @@ final class SchedulingTurns {
   }
 
   private static void assign(
-      Task task, NodeId node, List<GenericResource> assigned, String message, Transaction tx) {
-    tx.put(
-        new Task(
-            task.id(),
-            task.meta(),
-            task.serviceId(),
-            task.specVersion(),
-            task.slot(),
-            node,
-            task.desiredState(),
-            task.status().advance(TaskState.ASSIGNED, tx.now(), message),
-            task.attachments(),
-            assigned,
-            task.iteration(),
-            task.generation(),
-            task.takeover()));
+      TaskGroup group,
+      Task task,
+      NodeId node,
+      List<GenericResource> assigned,
+      String message,
+      Transaction tx) {
+    Task placed =
+        tx.put(
+            new Task(
+                task.id(),
+                task.meta(),
+                task.serviceId(),
+                task.specVersion(),
+                task.slot(),
+                node,
+                task.desiredState(),
+                task.status().advance(TaskState.ASSIGNED, tx.now(), message),
+                task.attachments(),
+                assigned,
+                task.iteration(),
+                task.generation(),
+                task.takeover()));
+    if (group.keepsData) {
+      VolumeClaims.assigned(tx, placed);
+    }
   }
 
   /** Writes why a task waits, unless it says so already. */

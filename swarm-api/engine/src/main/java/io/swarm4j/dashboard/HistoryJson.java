@@ -48,7 +48,9 @@ final class HistoryJson {
   private static String kind(HistoryEntry entry) {
     return entry.id() instanceof TaskId
         ? "task"
-        : entry.id() instanceof ServiceId ? "service" : "node";
+        : entry.id() instanceof ServiceId
+            ? "service"
+            : entry.id() instanceof NodeId ? "node" : "volume";
   }
 
   /** Whether it belongs to what someone who looks at the whole swarm wants to know. */

@@ -10,6 +10,7 @@ import io.swarm4j.model.SecretId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.VolumeId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ final class TextTypes {
           Map.entry(ConfigId.class, ConfigId::parse),
           Map.entry(NetworkId.class, NetworkId::parse),
           Map.entry(NodeId.class, NodeId::parse),
+          Map.entry(VolumeId.class, VolumeId::parse),
           Map.entry(SecretId.class, SecretId::parse),
           Map.entry(ServiceId.class, ServiceId::parse),
           Map.entry(TaskId.class, TaskId::parse),

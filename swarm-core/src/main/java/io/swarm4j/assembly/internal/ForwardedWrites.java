@@ -8,6 +8,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
@@ -115,7 +116,7 @@ final class ForwardedWrites implements Reconciler {
   private static boolean isSpecified(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();
-    if (change.latest() instanceof Task) {
+    if (change.latest() instanceof Task || change.after() instanceof Volume) {
       return false;
     }
     if (before == null || after == null) {

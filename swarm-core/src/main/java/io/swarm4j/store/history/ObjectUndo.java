@@ -6,7 +6,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.Change;
 
-/** How the change of a service or node is taken back. */
+/** How the change of a service, node or volume is taken back. */
 sealed interface ObjectUndo extends Undo
     permits ObjectUndo.Created, ObjectUndo.Deleted, ServiceUndo, NodeUndo {
 
@@ -20,7 +20,7 @@ sealed interface ObjectUndo extends Undo
           ? new Deleted(HiddenValues.hide(service))
           : ServiceUndo.of(service, (Service) after);
     }
-    return after == null ? new Deleted(before) : NodeUndo.of((Node) before, (Node) after);
+    return after instanceof Node node ? NodeUndo.of((Node) before, node) : new Deleted(before);
   }
 
   /** It was new. */
@@ -31,7 +31,7 @@ sealed interface ObjectUndo extends Undo
     }
   }
 
-  /** It was deleted; this is what it was. */
+  /** It was deleted, or a volume was changed; this is what it was. */
   record Deleted(StoreObject object) implements ObjectUndo {
     @Override
     public void takeBack(GoingBack objects) {

@@ -5,10 +5,11 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import org.jspecify.annotations.Nullable;
 
-/** How changes of tasks, services and nodes are taken back. */
+/** How changes of tasks, services, nodes and volumes are taken back. */
 @FunctionalInterface
 public interface Undo {
 
@@ -31,7 +32,12 @@ public interface Undo {
     StoreObject after = change.after();
     if (before == null || after == null) {
       StoreObject object = change.latest();
-      return object instanceof Task || object instanceof Service || object instanceof Node;
+      return object instanceof Task
+          || object instanceof Service
+          || object instanceof Node
+          || object instanceof Volume;
+    } else if (after instanceof Volume) {
+      return true;
     } else if (after instanceof Task task) {
       return TaskWas.isOfNote((Task) before, task);
     } else if (after instanceof Service service) {

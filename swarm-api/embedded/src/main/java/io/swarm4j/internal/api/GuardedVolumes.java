@@ -5,14 +5,18 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A node's volumes, with a guard against removing those that its tasks use.
+ * A node's volumes, with a guard against removing those that its tasks use. The swarm releases a
+ * volume whose data is removed.
  *
  * @param volumes as the node's runtime keeps them
  */
@@ -25,7 +29,8 @@ record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volu
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
-    return engine.forUsers(engine.state().caughtUp().thenCompose(done -> removeIfUnused(name)));
+    return engine.forUsers(
+        engine.state().caughtUp().thenCompose(Actor.keep(done -> removeIfUnused(name))));
   }
 
   private CompletionStage<Boolean> removeIfUnused(String name) {
@@ -41,11 +46,29 @@ record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volu
                   + users.stream().map(view::nameOf).distinct().collect(Collectors.joining(", "))
                   + "; remove the service first"));
     }
-    return volumes.remove(name);
+    VolumeId id = VolumeId.of(name, node);
+    return view.volume(id) == null
+        ? volumes.remove(name)
+        : volumes
+            .remove(name)
+            .thenCompose(
+                Actor.keep(
+                    removed -> removed ? release(id) : CompletableFuture.completedFuture(false)));
+  }
+
+  /** A task that has got the volume meanwhile keeps it, and finds it empty. */
+  private CompletionStage<Boolean> release(VolumeId id) {
+    return engine.submit(
+        tx -> {
+          io.swarm4j.model.Volume stored = tx.volume(id);
+          if (stored != null && VolumeCatalog.users(tx, stored).isEmpty()) {
+            VolumeCatalog.release(tx, stored);
+          }
+          return true;
+        });
   }
 
   private static boolean isUser(Task task, String name, View view) {
-    return view.specOf(task).task().container().mounts().stream()
-        .anyMatch(mount -> mount.isLocalData() && name.equals(mount.source()));
+    return VolumeCatalog.names(view, task).contains(name);
   }
 }

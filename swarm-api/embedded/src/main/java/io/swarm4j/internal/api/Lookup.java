@@ -16,8 +16,10 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -124,6 +126,11 @@ final class Lookup {
     return exact != null
         ? exact
         : find("config", key, state.configs(), config -> config.id().toString());
+  }
+
+  static Volume volume(List<Volume> all, String key) {
+    Volume named = VolumeCatalog.named(all, Objects.requireNonNull(key, "name or id"));
+    return named != null ? named : find("volume", key, all, each -> each.id().toString());
   }
 
   private static <T> @Nullable T byId(String key, Function<String, @Nullable T> find) {

@@ -11,6 +11,7 @@ import io.swarm4j.orchestrator.ConstraintEnforcer;
 import io.swarm4j.orchestrator.DependencyGate;
 import io.swarm4j.orchestrator.GuestTasks;
 import io.swarm4j.orchestrator.JobScheduler;
+import io.swarm4j.orchestrator.LocalData;
 import io.swarm4j.orchestrator.PayloadChanges;
 import io.swarm4j.orchestrator.Preemption;
 import io.swarm4j.orchestrator.Reconciler;
@@ -58,6 +59,7 @@ public final class Components {
     Scheduler scheduler = new Scheduler(placement);
     return List.of(
         restarts,
+        LocalData.keeper(restarts),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
         // before those who repair, so that these see whether a failure has paused a roll-out

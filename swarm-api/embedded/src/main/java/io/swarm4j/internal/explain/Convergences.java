@@ -217,7 +217,9 @@ public record Convergences(
         job ? completed(service) : tally.completed(),
         verdict.why(),
         verdict.since(),
-        verdict.standing() == Standing.REACHED ? List.of() : problems(service));
+        verdict.standing() == Standing.REACHED
+            ? VolumeStanding.awayFromData(view, service)
+            : problems(service));
   }
 
   public static ServiceHealth health(View view, Service service, List<PortProblem> ports) {

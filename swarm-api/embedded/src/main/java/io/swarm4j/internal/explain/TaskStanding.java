@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -30,6 +31,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     WaitReasons waits = new WaitReasons(view, placement, now);
     Set<String> problems = new LinkedHashSet<>(); // the same may be known twice
     problems.add(Relocation.remark(view, task));
+    problems.add(VolumeHomes.awayFromData(view, task));
     if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isReady()) {
       problems.add(waits.cause(task));
     }

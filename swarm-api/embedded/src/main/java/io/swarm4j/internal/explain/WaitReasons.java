@@ -11,11 +11,13 @@ import java.util.Map;
 
 /** Tells why tasks do not run yet, and when they start. */
 public final class WaitReasons {
+  private final View view;
   private final Instant now;
   private final Obstacles obstacles;
   private final Map<String, String> placements = new HashMap<>();
 
   WaitReasons(View view, PlacementModels placement, Instant now) {
+    this.view = view;
     this.now = now;
     this.obstacles = new Obstacles(view, placement, now);
   }
@@ -42,7 +44,7 @@ public final class WaitReasons {
           placements.computeIfAbsent(
               task.serviceId() + "/" + task.specVersion() + "/" + task.nodeId(),
               same -> obstacles.of(task));
-      return text.isEmpty() ? error(task.status()) : text;
+      return text.isEmpty() ? error(task.status()) : VolumeStanding.withData(view, task, text);
     } else if (reason instanceof Reason.AwaitingHealth health) {
       return health.detail();
     }

@@ -12,17 +12,21 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Rewind;
 import io.swarm4j.store.history.Step;
+import io.swarm4j.volume.internal.VolumeHomes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Says in words what one commit has changed. */
@@ -33,6 +37,9 @@ public final class HistoryWords {
 
   /** Services and nodes that it has changed: others are named after them. */
   private final Map<Id, StoreObject> changed = new HashMap<>();
+
+  /** Tasks that it has started away from their data, and where that is. */
+  private final Map<TaskId, String> leftBehind = new HashMap<>();
 
   /** Tasks that it has ended, by service and slot; null until somebody asks. */
   private @Nullable Map<List<Object>, Task> ended;
@@ -50,6 +57,14 @@ public final class HistoryWords {
       if (!(change.latest() instanceof Task)) {
         changed.put(change.id(), change.latest());
       }
+      if (change.after() instanceof Volume volume) {
+        for (Volume.Claim claim : without(volume, (Volume) change.before())) {
+          if (claim.movedBy() != null) {
+            leftBehind.merge(
+                claim.movedBy(), VolumeHomes.leftBehind(claim), (a, b) -> a + ", " + b);
+          }
+        }
+      }
     }
   }
 
@@ -63,6 +78,8 @@ public final class HistoryWords {
           + task.slot();
     } else if (object instanceof Service service) {
       return service.name();
+    } else if (object instanceof Volume volume) {
+      return volume.qualifiedName();
     }
     return object instanceof Node node ? node.hostname() : object.id().toString();
   }
@@ -84,6 +101,8 @@ public final class HistoryWords {
       return task((Task) was, (Task) is);
     } else if (change.latest() instanceof Service) {
       return service((Service) was, (Service) is);
+    } else if (change.latest() instanceof Volume) {
+      return volume((Volume) was, (Volume) is);
     }
     return node((Node) was, (Node) is);
   }
@@ -156,6 +175,10 @@ public final class HistoryWords {
     } else {
       text = Sentences.verb(is.state(), true);
       part = "orchestrator";
+    }
+    String left = leftBehind.get(is.id());
+    if (left != null) {
+      text += " without its data (" + left + ")";
     }
     return entry(is, was == null ? Kind.CREATED : Kind.CHANGED, fields, text, cause, part);
   }
@@ -233,6 +256,35 @@ public final class HistoryWords {
             ? ""
             : Causes.ofRollout(update.message()),
         "orchestrator");
+  }
+
+  private HistoryEntry volume(@Nullable Volume was, @Nullable Volume is) {
+    if (is == null) {
+      return entry(Objects.requireNonNull(was), Kind.REMOVED, List.of(), "was released", "", "");
+    }
+    List<String> texts = new ArrayList<>();
+    if (was == null) {
+      texts.add("was created");
+    }
+    for (Volume.Claim claim : without(is, was)) {
+      texts.add(
+          "holds the data of "
+              + claim
+              + (claim.movedBy() == null
+                  ? ""
+                  : ", whose earlier data is on " + claim.formerHome()));
+    }
+    without(was, is).forEach(claim -> texts.add("no longer holds the data of " + claim));
+    Kind kind = was == null ? Kind.CREATED : Kind.CHANGED;
+    return entry(is, kind, List.of(), String.join(" and ", texts), "", "orchestrator");
+  }
+
+  /** The claims that a volume has in one version and not in another. */
+  private static List<Volume.Claim> without(@Nullable Volume one, @Nullable Volume other) {
+    Set<Volume.Claim> others = other == null ? Set.of() : Set.copyOf(other.claims());
+    return one == null
+        ? List.of()
+        : one.claims().stream().filter(claim -> !others.contains(claim)).toList();
   }
 
   private static String rollout(UpdateStatus.State state) {

@@ -1,0 +1,52 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.SwarmVolumes;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.explain.VolumeStanding;
+import io.swarm4j.model.Account;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeCatalog;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Volumes through the leader. */
+public record VolumesApi(Host engine) implements SwarmVolumes {
+
+  @Override
+  public List<Volume> list() {
+    return VolumeCatalog.all(engine.view()).stream()
+        .sorted(Comparator.comparing(Volume::name).thenComparing(Volume::hostname))
+        .toList();
+  }
+
+  @Override
+  public Volume get(String volume) {
+    return Lookup.volume(VolumeCatalog.all(engine.view()), volume);
+  }
+
+  @Override
+  public Account explain(String volume) {
+    View view = engine.view();
+    return VolumeStanding.account(view, Lookup.volume(VolumeCatalog.all(view), volume));
+  }
+
+  @Override
+  public void release(String volume) {
+    engine.join(releaseAsync(volume));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> releaseAsync(String volume) {
+    return engine.submit(
+        tx -> {
+          // A swarm that stores none yet still knows them, and says why it cannot release them.
+          List<Volume> all =
+              VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
+          VolumeCatalog.release(tx, Lookup.volume(all, volume));
+          return null;
+        });
+  }
+}

@@ -1,0 +1,109 @@
+package io.swarm4j.internal.explain;
+
+import io.swarm4j.Convergence.Problem;
+import io.swarm4j.model.Account;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeHomes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Explains volumes, and what they mean for tasks. */
+public final class VolumeStanding {
+  private static final int MOST_NAMES = 5;
+  private static final String REMEDY =
+      "to start without the data, release the volume or set the label"
+          + " swarm4j.moves.local-data=prefers";
+
+  private VolumeStanding() {}
+
+  /** What can be said of a volume. */
+  public static Account account(View view, Volume volume) {
+    Node home = view.node(volume.home());
+    String place =
+        "is on node "
+            + volume.hostname()
+            + (home == null
+                ? ", which was removed"
+                : home.isSchedulable() ? "" : ", which is " + Obstacles.standing(home));
+    String slots = names(volume.claims().stream().map(Volume.Claim::toString));
+    String users = names(VolumeCatalog.users(view, volume).stream().map(view::nameOf));
+    String waiting =
+        names(
+            view.tasksOn(volume.home()).stream()
+                .filter(task -> task.isDesiredAlive() && task.state() == TaskState.PENDING)
+                .filter(task -> isHeldByData(view, task))
+                .filter(task -> VolumeCatalog.names(view, task).contains(volume.name()))
+                .map(view::nameOf));
+    List<String> problems = new ArrayList<>();
+    if (!waiting.isEmpty()) {
+      problems.add("it is awaited by " + waiting + " (" + REMEDY + ")");
+    }
+    volume.claims().stream()
+        .filter(claim -> claim.movedBy() != null)
+        .limit(MOST_NAMES)
+        .forEach(claim -> problems.add(claim + " has left earlier data on " + claim.formerHome()));
+    return new Account(
+        volume.name(),
+        "",
+        place
+            + (slots.isEmpty()
+                ? "; all its slots have moved away"
+                : "; holds the data of " + slots),
+        users.isEmpty()
+            ? "no task uses it, and it is kept until it is released"
+            : "in use by " + users,
+        volume.meta().updatedAt(),
+        problems);
+  }
+
+  private static String names(Stream<String> all) {
+    List<String> names = all.distinct().sorted().toList();
+    return names.size() <= MOST_NAMES
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MOST_NAMES))
+            + " and "
+            + (names.size() - MOST_NAMES)
+            + " more";
+  }
+
+  private static boolean isHeldByData(View view, Task task) {
+    return task.slot() instanceof SlotKey.Numbered && VolumeHomes.onlyHome(view, task) != null;
+  }
+
+  /** Adds to the obstacle of a waiting task that its data keeps it from all other nodes. */
+  static String withData(View view, Task task, String obstacle) {
+    Node home = task.nodeId() == null ? null : view.node(task.nodeId());
+    return home == null || !isHeldByData(view, task)
+        ? obstacle
+        : obstacle + "; " + VolumeHomes.text(view, task, home.hostname()) + " (" + REMEDY + ")";
+  }
+
+  /** The running tasks of a service that have started away from their data. */
+  static List<Problem> awayFromData(View view, Service service) {
+    if (!VolumeHomes.isKept(service.spec())) {
+      return List.of();
+    }
+    return view.tasksOf(service.id()).stream()
+        .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
+        .sorted(Comparator.comparing(Task::slot))
+        .map(
+            task ->
+                new Problem(
+                    task.id(),
+                    view.nameOf(task),
+                    task.state(),
+                    null,
+                    VolumeHomes.awayFromData(view, task)))
+        .filter(problem -> !problem.text().isEmpty())
+        .toList();
+  }
+}

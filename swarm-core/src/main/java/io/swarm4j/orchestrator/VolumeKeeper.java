@@ -1,0 +1,169 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Takeover;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeClaims;
+import io.swarm4j.volume.internal.VolumeHomes;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the claims of slots on the volumes where their tasks run, and keeps tasks that wait for a
+ * node bound to the node that their data requires, or to none.
+ *
+ * <p>Below feature level 3 it stores no volumes. When the swarm reaches that level, it makes them
+ * from the tasks that there are.
+ */
+final class VolumeKeeper implements Reconciler {
+  private static final Reason UNBOUND = new Reason.Stopped("it no longer needs that node's volume");
+
+  private final RestartSupervisor restarts;
+
+  /** Services that have a volume in any of their specs; tasks of all others cost one look-up. */
+  private final Set<ServiceId> services = new HashSet<>();
+
+  /** Their tasks that wait for a node. */
+  private final Set<TaskId> waiting = new LinkedHashSet<>();
+
+  /** Those of them whose binding is to be checked. */
+  private final Set<TaskId> unchecked = new LinkedHashSet<>();
+
+  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  private Control control;
+
+  VolumeKeeper(RestartSupervisor restarts) {
+    this.restarts = restarts;
+  }
+
+  @Override
+  public void begin(Control newControl, Transaction tx) {
+    control = newControl;
+    for (Service service : tx.services()) {
+      if (VolumeHomes.isEverKept(service)) {
+        services.add(service.id());
+        tx.tasksOf(service.id()).forEach(this::noteWaiting);
+        if (VolumeCatalog.isStored(tx)) {
+          tx.slotsOf(service.id())
+              .forEach(slot -> VolumeClaims.follow(tx, service.id(), slot, null));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    boolean homesChanged = false;
+    for (Change change : changes) {
+      if (change.latest() instanceof Task task) {
+        if (!services.isEmpty() && services.contains(task.serviceId())) {
+          taskChanged(tx, (Task) change.before(), task);
+        }
+      } else if (change.latest() instanceof Service service) {
+        if (change.after() == null) {
+          services.remove(service.id());
+        } else if (VolumeHomes.isEverKept(service)) {
+          services.add(service.id());
+          homesChanged = true;
+        }
+      } else if (change.before() instanceof Cluster before) {
+        if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
+          VolumeClaims.adopt(tx);
+        }
+      } else if (change.after() == null && change.before() instanceof Node node) {
+        VolumeClaims.nodeRemoved(tx, node.id());
+      } else {
+        homesChanged |= change.latest() instanceof Volume;
+      }
+    }
+    if (homesChanged) {
+      unchecked.addAll(waiting);
+    }
+    for (Iterator<TaskId> i = unchecked.iterator(); i.hasNext() && !tx.isFull(); ) {
+      TaskId id = i.next();
+      i.remove();
+      rebind(tx, id);
+    }
+    if (!unchecked.isEmpty()) {
+      control.again();
+    }
+  }
+
+  private void taskChanged(Transaction tx, @Nullable Task before, Task task) {
+    noteWaiting(task);
+    if (VolumeCatalog.isStored(tx) && VolumeClaims.hasStarted(task) && tx.task(task.id()) != null) {
+      boolean isNews = before == null || !VolumeClaims.hasStarted(before);
+      VolumeClaims.follow(tx, task.serviceId(), task.slot(), isNews ? task : null);
+    }
+  }
+
+  private void noteWaiting(Task task) {
+    if (isWaiting(task)) {
+      waiting.add(task.id());
+      unchecked.add(task.id());
+    } else {
+      waiting.remove(task.id());
+    }
+  }
+
+  private static boolean isWaiting(Task task) {
+    return task.isDesiredAlive()
+        && task.state().isBefore(TaskState.ASSIGNED)
+        && task.slot() instanceof SlotKey.Numbered;
+  }
+
+  /** A task never changes its node, so one that is bound to the wrong node is replaced. */
+  private void rebind(Transaction tx, TaskId id) {
+    Task task = tx.task(id);
+    Service service = task == null ? null : tx.service(task.serviceId());
+    if (task == null || service == null || service.isRemoved() || !isWaiting(task)) {
+      waiting.remove(id);
+      return;
+    }
+    NodeId home = VolumeHomes.onlyHome(tx, task);
+    if (Objects.equals(home, task.nodeId()) || !VolumeHomes.isKept(tx.specOf(task))) {
+      return;
+    }
+    if (task.nodeId() == null) {
+      tx.put(task.withNodeId(Objects.requireNonNull(home)));
+    } else if (home != null || waitsInVain(tx, task)) {
+      restarts.restart(tx, service, task, UNBOUND, "");
+    }
+  }
+
+  /** Whether a task's node refuses it, and it is bound to that node for no other cause. */
+  private static boolean waitsInVain(State state, Task task) {
+    Takeover takeover = task.takeover();
+    boolean inPlace =
+        takeover != null
+            && (takeover.cause() == Takeover.Cause.UPDATE
+                || takeover.cause() == Takeover.Cause.REBALANCE)
+            && !Takeovers.predecessors(state, task).isEmpty();
+    return !inPlace && task.status().reason() instanceof Reason.NoSuitableNode;
+  }
+
+  @Override
+  public void end() {
+    services.clear();
+    waiting.clear();
+    unchecked.clear();
+  }
+}

@@ -1,0 +1,110 @@
+package io.swarm4j.volume.internal;
+
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.Template;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The name of a local volume that a slot mounts, with its placeholders filled in as the node does.
+ * Those for secrets and configs stay as they are, so that their content is never stored.
+ *
+ * @param written the source of the mount
+ */
+record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String written) {
+
+  /** Those of all mounts of a slot. */
+  static List<VolumeName> of(ServiceId service, ServiceSpec spec, SlotKey slot) {
+    return spec.task().container().mounts().stream()
+        .filter(Mount::isLocalData)
+        .map(Mount::source)
+        .distinct()
+        .map(source -> new VolumeName(service, spec, slot, source))
+        .toList();
+  }
+
+  /** What all tasks of the slot ask for, on whichever node. */
+  String source() {
+    return new Values(null, null).expand(written);
+  }
+
+  /** Whether the slot's next task mounts the same volume; not if the name has the task's id. */
+  boolean outlivesTask() {
+    return !source().contains("{{.Task.");
+  }
+
+  /** The name for a task on its node. */
+  String forTask(Task task, @Nullable Node node) {
+    return new Values(task, node).expand(written);
+  }
+
+  /** What is not known stays a placeholder. */
+  private final class Values implements Template.Values {
+    private final @Nullable Task task;
+    private final @Nullable Node node;
+    private boolean inVariable;
+
+    Values(@Nullable Task task, @Nullable Node node) {
+      this.task = task;
+      this.node = node;
+    }
+
+    String expand(String text) {
+      try {
+        return text.contains("{{") ? Template.of(text).expand("source", this) : text;
+      } catch (InvalidSpecException leftToTheNode) {
+        return text;
+      }
+    }
+
+    @Override
+    public String field(String name) {
+      String value =
+          switch (name) {
+            case "Service.ID" -> service.toString();
+            case "Service.Name" -> spec.name();
+            case "Task.Slot" -> slot.toString();
+            case "Task.ID" -> task == null ? null : task.id().toString();
+            case "Task.Name" -> task == null ? null : spec.name() + "." + slot + "." + task.id();
+            default -> node == null ? null : ofNode(node, name);
+          };
+      return value == null ? "{{." + name + "}}" : value;
+    }
+
+    private String ofNode(Node of, String name) {
+      return switch (name) {
+        case "Node.ID" -> of.id().toString();
+        case "Node.Hostname" -> of.description().hostname();
+        case "Node.Platform.OS" -> of.description().platform().os();
+        default -> of.description().platform().machine();
+      };
+    }
+
+    @Override
+    public Map<String, String> labels() {
+      return spec.labels();
+    }
+
+    @Override
+    public @Nullable String call(Template.Call call) {
+      if (!call.function().equals("env")) {
+        return "{{" + call.function() + " \"" + call.argument() + "\"}}";
+      }
+      String value = spec.task().container().env().get(call.argument());
+      if (value == null || inVariable) {
+        return value;
+      }
+      inVariable = true;
+      String filled = expand(value);
+      inVariable = false;
+      return filled;
+    }
+  }
+}
