@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerCli.Said;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.Feature;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -166,5 +169,39 @@ class PlainContainersTest {
     assertThat(page(8092, "/balance/1")).contains("\"customer\":{");
     docker("rm -f company_balance_1 company_customer_1").ok();
     docker("network rm company_default").ok();
+  }
+
+  @Test
+  void volumesOfTheEngineAndOfTheSwarmAreOneList() {
+    ServiceSpec db = ServiceSpec.of("db", "app").withConstraint("node.hostname==w1");
+    List<Mount> mounts = List.of(Mount.volume("kept", "/data"));
+    try (Swarm two =
+            Swarm.builder()
+                .workers(1)
+                .network(false)
+                .image("app", task -> task.awaitStop())
+                .start();
+        EngineApi manager =
+            EngineApi.of(two, "m1")
+                .engine(EngineAddress.of(HOSTS.host(0).uri()))
+                .unixSocket(folder.resolve("two.sock"))
+                .start()) {
+      DockerCli cli = new DockerCli(DockerCli.installed().get(0), manager.hosts().get(0), folder);
+      two.services()
+          .create(db.withTask(db.task().withContainer(db.task().container().withMounts(mounts))));
+      two.services().awaitConverged("db", Duration.ofSeconds(60));
+      cli.run("volume", "create", "kept").ok();
+
+      assertThat(cli.run("volume", "ls", "-q").lines()).contains("kept", "kept@w1");
+      assertThat(cli.run("volume", "inspect", "-f", "{{.Scope}}", "kept", "kept@w1").lines())
+          .containsExactly("local", "global");
+      cli.run("volume", "rm", "kept").ok();
+      assertThat(cli.run("volume", "rm", "kept").err()).contains("in use by db.1 on node w1");
+      two.services().remove("db");
+      assertThat(two.await(view -> view.tasks().isEmpty(), Duration.ofSeconds(60))).isTrue();
+      cli.run("volume", "rm", "kept").ok();
+
+      assertThat(cli.run("volume", "ls", "-q").lines()).doesNotContain("kept", "kept@w1");
+    }
   }
 }

@@ -64,9 +64,12 @@ public final class Errors {
               : rpc(409, "AlreadyExists", text);
       case OUT_OF_SEQUENCE -> rpc(500, "Unknown", "update out of sequence"); // clients compare it
       case IN_USE ->
-          text.startsWith("network ")
-              ? rpc(400, "FailedPrecondition", text)
-              : rpc(400, "InvalidArgument", text);
+          text.startsWith("volume ")
+              ? of(409, text) // as Docker's engine answers
+              : rpc(
+                  400,
+                  text.startsWith("network ") ? "FailedPrecondition" : "InvalidArgument",
+                  text);
       case AMBIGUOUS -> of(400, text);
       case PRECONDITION -> rpc(400, "FailedPrecondition", text);
     };

@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal.proxy;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Peer;
@@ -16,6 +17,7 @@ import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +91,8 @@ public final class EngineOutlet implements Outlet {
       return true;
     } else if (access.seat().swarm() == null) {
       return isOfWorker(path, request);
+    } else if (first.equals("volumes")) {
+      return mayMeanSwarmVolumes(path, request.method());
     } else if (path.size() == 1) {
       return JOINED.contains(first);
     }
@@ -119,6 +123,20 @@ public final class EngineOutlet implements Outlet {
             && (path.size() == 1
                 || (NetworkRoutes.isOfSwarm(request)
                     && NetworkRoutes.knownHere(access.seat(), path.get(1)) != null)));
+  }
+
+  /** A manager adds the swarm's volumes to those of its engine. */
+  private boolean mayMeanSwarmVolumes(List<String> path, String method) {
+    Swarm swarm = access.seat().swarm();
+    if (swarm == null || !access.isManager() || access.seat().isLeaderless()) {
+      return false;
+    } else if (path.size() == 1) {
+      return method.equals("GET");
+    }
+    return path.size() == 2
+        && Set.of("GET", "DELETE").contains(method)
+        && VolumeCatalog.all(swarm.knownView()).stream()
+            .anyMatch(each -> VolumeCatalog.hasName(each, path.get(1)));
   }
 
   private boolean isOurNetwork(Request request, String reference) {

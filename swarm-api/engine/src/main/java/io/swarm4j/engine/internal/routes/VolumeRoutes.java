@@ -13,9 +13,11 @@ import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.Mount;
+import io.swarm4j.store.Actor;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,8 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /volumes} on a node without a container engine. */
+/**
+ * Serves {@code /volumes}: those that the node's runtime or container engine keeps and, on a
+ * manager, those of the whole swarm.
+ */
 public final class VolumeRoutes {
   private final Access access;
 
@@ -46,6 +52,18 @@ public final class VolumeRoutes {
 
   private CompletionStage<Response> list(Call call) {
     Filters filters = call.filters("dangling", "driver", "label", "name");
+    StoredVolumes stored = new StoredVolumes(access);
+    LocalEngine engine = access.engine();
+    CompletionStage<ObjectNode> own = engine == null ? ofRuntime(filters) : engine.read(call);
+    return own.thenApply(
+        answer -> {
+          ArrayNode found = answer.get("Volumes") instanceof ArrayNode some ? some : Json.array();
+          answer.set("Volumes", stored.addTo(found, filters));
+          return Answers.json(answer);
+        });
+  }
+
+  private CompletionStage<ObjectNode> ofRuntime(Filters filters) {
     Map<String, Long> uses = uses();
     return volumes()
         .list()
@@ -64,7 +82,7 @@ public final class VolumeRoutes {
             found -> {
               ObjectNode node = Json.object();
               node.set("Volumes", Json.list(found, VolumeRoutes::write));
-              return Answers.json(node.putNull("Warnings"));
+              return node.putNull("Warnings");
             });
   }
 
@@ -72,10 +90,8 @@ public final class VolumeRoutes {
   private Map<String, Long> uses() {
     TaskContainers containers = TaskContainers.of(access);
     return containers.here().stream()
-        .flatMap(
-            task -> containers.view().specOf(task).task().container().mounts().stream().distinct())
-        .filter(Mount::isLocalData)
-        .collect(Collectors.groupingBy(m -> String.valueOf(m.source()), Collectors.counting()));
+        .flatMap(task -> VolumeCatalog.names(containers.view(), task).stream())
+        .collect(Collectors.groupingBy(name -> name, Collectors.counting()));
   }
 
   private static ObjectNode write(Volume volume) {
@@ -109,29 +125,77 @@ public final class VolumeRoutes {
 
   private CompletionStage<Response> inspect(Call call) {
     String name = call.variable("id");
-    return volumes()
-        .list()
+    StoredVolumes stored = new StoredVolumes(access);
+    return own(call)
         .thenApply(
-            all ->
-                all.stream()
-                    .filter(each -> each.name().equals(name))
-                    .findAny()
-                    .map(each -> Answers.json(write(each)))
-                    .orElseThrow(() -> missing(name)));
-  }
-
-  private CompletionStage<Response> remove(Call call) {
-    String name = call.variable("id");
-    boolean force = call.query().flag("force");
-    return volumes()
-        .remove(name)
-        .thenApply(
-            removed -> {
-              if (!removed && !force) {
+            own -> {
+              if (own != null) {
+                return Answers.json(stored.withStatus(own, stored.here(name)));
+              }
+              io.swarm4j.model.Volume found = stored.find(name);
+              if (found == null) {
                 throw missing(name);
               }
-              return Answers.noContent();
+              return Answers.json(stored.write(found, name));
             });
+  }
+
+  /** The volume that a call names, if this node has it. */
+  private CompletionStage<@Nullable ObjectNode> own(Call call) {
+    String name = call.variable("id");
+    LocalEngine engine = access.engine();
+    if (engine == null) {
+      return volumes()
+          .list()
+          .thenApply(
+              all ->
+                  all.stream()
+                      .filter(each -> each.name().equals(name))
+                      .findAny()
+                      .map(VolumeRoutes::write)
+                      .orElse(null));
+    }
+    return engine
+        .answer(call)
+        .thenApply(
+            answer ->
+                answer instanceof Response.Whole whole && whole.status() == 200
+                    ? Json.object(whole.body())
+                    : null);
+  }
+
+  /** Deletes this node's volume of that name; one of another node is only released. */
+  private CompletionStage<Response> remove(Call call) {
+    String name = call.variable("id");
+    StoredVolumes stored = new StoredVolumes(access);
+    io.swarm4j.model.Volume here = stored.here(name);
+    if (here != null) {
+      stored.requireUnused(here);
+    }
+    return removeOwn(call)
+        .thenCompose(
+            Actor.keep(
+                answer -> {
+                  if (answer.status() != 204 && answer.status() != 404) {
+                    return CompletableFuture.completedFuture(answer);
+                  }
+                  io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
+                  if (answer.status() == 404 && meant == null && !call.query().flag("force")) {
+                    throw missing(name);
+                  }
+                  return stored.release(meant).thenApply(released -> Answers.noContent());
+                }));
+  }
+
+  /** Answers 404 if this node has none, also to a call with force. */
+  private CompletionStage<Response> removeOwn(Call call) {
+    String name = call.variable("id");
+    LocalEngine engine = access.engine();
+    if (engine == null) {
+      return volumes().remove(name).thenApply(removed -> Response.empty(removed ? 204 : 404));
+    }
+    return engine.answer(
+        new Call(call.request().withParameter("force", null), call.version(), call.variables()));
   }
 
   private static ApiException missing(String name) {

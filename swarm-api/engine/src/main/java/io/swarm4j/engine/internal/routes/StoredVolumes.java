@@ -1,0 +1,141 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Filters;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.VolumeCatalog;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The swarm's volumes as a manager shows them beside those of its own node. A plain name means the
+ * volume on this node or, if there is none, the only one in the swarm; all others are listed as
+ * {@code name@node}.
+ */
+final class StoredVolumes {
+  private final @Nullable Swarm swarm;
+  private final View view;
+  private final String self;
+  private final List<Volume> all;
+
+  /** None on a worker, or on a manager without a leader. */
+  StoredVolumes(Access access) {
+    swarm = access.isManager() && !access.seat().isLeaderless() ? access.seat().swarm() : null;
+    view = swarm == null ? View.EMPTY : swarm.view();
+    self = access.seat().nodeId();
+    all = swarm == null ? List.of() : VolumeCatalog.all(view);
+  }
+
+  boolean isHere(Volume volume) {
+    return volume.home().toString().equals(self);
+  }
+
+  /** This node's volume of a name. */
+  @Nullable Volume here(String name) {
+    return all.stream()
+        .filter(each -> isHere(each) && each.name().equals(name))
+        .findAny()
+        .orElse(null);
+  }
+
+  /**
+   * The volume that a client names; null if there is none.
+   *
+   * @throws ConflictException if several other nodes have one of that name
+   */
+  @Nullable Volume find(String name) {
+    Volume own = here(name);
+    return own != null ? own : VolumeCatalog.named(all, name);
+  }
+
+  void requireUnused(Volume volume) {
+    VolumeCatalog.requireUnused(view, volume);
+  }
+
+  /**
+   * Releases a volume, unless the removal of its data has done so. Where volumes are not stored
+   * yet, those of this node need no release.
+   */
+  CompletionStage<?> release(@Nullable Volume volume) {
+    return swarm == null
+            || volume == null
+            || (isHere(volume) && swarm.knownView().volume(volume.id()) == null)
+        ? CompletableFuture.completedFuture(null)
+        : swarm.volumes().releaseAsync(volume.id().toString());
+  }
+
+  /**
+   * Adds the swarm's volumes to a list of this node's.
+   *
+   * @param own those of the node that pass the filters
+   */
+  ArrayNode addTo(ArrayNode own, Filters filters) {
+    Set<String> listed = new HashSet<>();
+    for (JsonNode each : own) {
+      listed.add(each.path("Name").asText());
+    }
+    Map<String, Integer> copies = new HashMap<>();
+    all.forEach(each -> copies.merge(each.name(), 1, Integer::sum));
+    List<Volume> sorted = new ArrayList<>(all);
+    sorted.sort(Comparator.comparing(Volume::qualifiedName));
+    for (Volume volume : sorted) {
+      boolean known = listed.contains(volume.name());
+      boolean plain = isHere(volume) || (!known && copies.getOrDefault(volume.name(), 0) == 1);
+      if (!(isHere(volume) && known) && passes(volume, filters)) {
+        own.add(write(volume, plain ? volume.name() : volume.qualifiedName()));
+      }
+    }
+    return own;
+  }
+
+  /** A volume that a slot has a claim on is not dangling, though no task may use it now. */
+  private boolean passes(Volume volume, Filters filters) {
+    return filters.matches("name", volume.name())
+        && filters.is("driver", "local")
+        && filters.labels("label", Map.of())
+        && (!filters.has("dangling")
+            || filters.truth("dangling", true)
+                == (volume.claims().isEmpty() && VolumeCatalog.users(view, volume).isEmpty()));
+  }
+
+  ObjectNode write(Volume volume, String name) {
+    ObjectNode json =
+        Json.object()
+            .put("CreatedAt", Json.time(volume.meta().createdAt()))
+            .put("Driver", "local")
+            .putNull("Labels")
+            .put("Mountpoint", "")
+            .put("Name", name)
+            .putNull("Options")
+            .put("Scope", isHere(volume) ? "local" : "global");
+    return withStatus(json, volume);
+  }
+
+  /** Says in {@code Status}, which is free for a driver's details, what the swarm knows. */
+  ObjectNode withStatus(ObjectNode json, @Nullable Volume volume) {
+    if (volume != null) {
+      ObjectNode status = json.putObject("Status");
+      status.put("Node", volume.hostname()).put("NodeID", volume.home().toString());
+      ArrayNode slots = status.putArray("Slots");
+      volume.claims().forEach(claim -> slots.add(claim.toString()));
+      ArrayNode users = status.putArray("UsedBy");
+      VolumeCatalog.users(view, volume).forEach(task -> users.add(view.nameOf(task)));
+    }
+    return json;
+  }
+}
