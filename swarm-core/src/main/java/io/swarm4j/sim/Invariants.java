@@ -24,6 +24,7 @@ public final class Invariants {
         new JobsAreCounted(),
         new PayloadsAreVersioned(),
         new HistoryIsLimited(),
+        new SlotsReturnToTheirData(),
         new AttemptsAreCrashes(),
         new ScalingDownSparesTheHealthy(),
         new RollbacksLeadToWhatWorked());

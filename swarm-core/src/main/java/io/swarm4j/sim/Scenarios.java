@@ -43,6 +43,7 @@ public final class Scenarios {
         contention(),
         operations(),
         moves(),
+        volumes(),
         updateUnderNodeLoss(),
         leaderLossDuringUpdate(),
         drainDuringPartition(),
@@ -371,6 +372,15 @@ public final class Scenarios {
         "releases good and bad, scaling, rollbacks, drains and removals, one during the other",
         swarm -> OperationsStory.images(realistic().apply(swarm)),
         (plan, chance) -> new OperationsStory(plan, chance).write());
+  }
+
+  /** Services that keep data on their nodes. */
+  public static Scenario volumes() {
+    return new Scenario(
+        "volumes",
+        "services with volumes are scaled to zero, removed and moved, and change their policy",
+        realistic(),
+        (plan, chance) -> new VolumesStory(plan, chance).write());
   }
 
   /** Tasks that move for all the reasons that there are. */

@@ -18,6 +18,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -152,6 +153,18 @@ public final class Users {
             tx.put(service.withRemoved(tx.now()));
           }
         });
+  }
+
+  /** Releases the volumes of a machine that no task uses. */
+  static void releaseVolumes(SimulatedCluster cluster, String machine) {
+    request(
+        cluster,
+        "release the volumes of " + machine,
+        tx ->
+            tx.volumes().stream()
+                .filter(volume -> volume.hostname().equals(machine))
+                .filter(volume -> VolumeCatalog.users(tx, volume).isEmpty())
+                .forEach(volume -> VolumeCatalog.release(tx, volume)));
   }
 
   /** Changes what operators want of a node. */

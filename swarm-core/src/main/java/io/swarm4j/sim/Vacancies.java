@@ -2,7 +2,6 @@ package io.swarm4j.sim;
 
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
@@ -15,6 +14,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.orchestrator.LocalData;
 import io.swarm4j.orchestrator.NodeLoad;
+import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Set;
@@ -36,7 +36,9 @@ record Vacancies(State state, Service service) {
   /** Whether some node would take a task that waits. */
   boolean existFor(Task task) {
     NodeId bound = task.nodeId();
-    SlotKey slot = bound == null ? task.slot() : new SlotKey.OnNode(bound);
+    boolean byData = // then the policy decides, not the node that the task has
+        LocalData.isKept(state.specOf(task)) && Takeovers.predecessors(state, task).isEmpty();
+    SlotKey slot = bound == null || byData ? task.slot() : new SlotKey.OnNode(bound);
     return exist(slot, state.specOf(task), Set.of());
   }
 
@@ -70,10 +72,8 @@ record Vacancies(State state, Service service) {
     if (slot instanceof SlotKey.OnNode on) {
       return on.node().equals(node);
     }
-    boolean bound =
-        LocalData.isKept(spec)
-            && MovePolicy.orDefault(spec.labels()).localData() == MovePolicy.LocalData.REQUIRES;
-    NodeId home = bound ? LocalData.home(state, service.id(), slot) : null;
+    NodeId home =
+        LocalData.onlyHome(state, service.id(), spec.withLabels(service.spec().labels()), slot);
     return home == null || home.equals(node);
   }
 

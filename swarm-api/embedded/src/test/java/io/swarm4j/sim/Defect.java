@@ -15,6 +15,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.Volume;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.Reconciler;
@@ -290,6 +291,24 @@ enum Defect {
     }
   },
 
+  /** Only the tasks of a slot know where its data is, so that scaling to zero forgets it. */
+  FORGETS_VOLUMES_WITH_THEIR_TASKS(Scenarios.volumes()) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(new Meddler(Defect::withoutIdleClaims));
+    }
+  },
+
+  /** A task that waits for the node of its volume waits on when the policy has changed. */
+  WAITS_FOR_DATA_THAT_IS_NOT_REQUIRED(Scenarios.volumes()) {
+    @Override
+    Reconciler sabotage(Reconciler component) {
+      return component.getClass().getSimpleName().equals("VolumeKeeper")
+          ? Sabotaged.of(component).seeing(Defect::silent)
+          : component;
+    }
+  },
+
   /** Scaling down takes tasks that wait for their turn after a crash for healthy ones. */
   KEEPS_THE_BROKEN_ONES(Scenarios.operations(), 82) {
     @Override
@@ -443,6 +462,25 @@ enum Defect {
         if (secret != null && !service.spec().task().container().secrets().contains(reference)) {
           tx.delete(secret.id());
         }
+      }
+    }
+    return task;
+  }
+
+  private static Task withoutIdleClaims(Task task, Transaction tx) {
+    for (Volume volume : tx.volumes()) {
+      List<Volume.Claim> kept =
+          volume.claims().stream()
+              .filter(
+                  claim -> {
+                    Service service = tx.serviceNamed(claim.service());
+                    return service != null
+                        && tx.tasksIn(service.id(), claim.slot()).stream()
+                            .anyMatch(other -> other.desiredState() != TaskState.REMOVE);
+                  })
+              .toList();
+      if (kept.size() < volume.claims().size()) {
+        tx.put(volume.withClaims(kept));
       }
     }
     return task;

@@ -1,0 +1,134 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Volume;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.State;
+import io.swarm4j.volume.internal.VolumeCatalog;
+import io.swarm4j.volume.internal.VolumeHomes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A task that requires its volume is placed where its slot has left the data, however long ago.
+ * This remembers by itself where tasks ran; of the stored volumes it only notes their release.
+ */
+final class SlotsReturnToTheirData implements Invariant {
+  /** Slots of jobs from this number on have no claims of their own. */
+  private static final int MOST_SLOTS = 1_000;
+
+  /** Where a slot last ran alone, and all nodes to which it has been sent since. */
+  private final Map<Data, Set<NodeId>> places = new HashMap<>();
+
+  private record Data(String service, SlotKey slot, String volume) {}
+
+  @Override
+  public String name() {
+    return "a task that requires its volume runs where the data is";
+  }
+
+  @Override
+  public void check(Commit commit, Consumer<String> breach) {
+    State state = commit.after();
+    if (!VolumeCatalog.isStored(commit.before())) {
+      return;
+    }
+    for (Change change : commit.changes()) {
+      if (change.before() instanceof Volume released && change.after() == null) {
+        for (Volume.Claim claim : released.claims()) {
+          places.keySet().removeIf(data -> isOf(data, claim));
+        }
+      }
+    }
+    for (Change change : commit.changes()) {
+      if (change.after() instanceof Task task && VolumeHomes.isKept(state.specOf(task))) {
+        if (isPlaced(task) && !isPlaced((Task) change.before())) {
+          placed(commit, task, breach);
+        } else if (runsAlone(state, task)) {
+          dataOf(state, task).forEach(data -> places.put(data, new HashSet<>(Set.of(node(task)))));
+        }
+      }
+    }
+  }
+
+  private static boolean isOf(Data data, Volume.Claim claim) {
+    return data.service().equalsIgnoreCase(claim.service()) && data.slot().equals(claim.slot());
+  }
+
+  private void placed(Commit commit, Task task, Consumer<String> breach) {
+    State state = commit.after();
+    boolean required =
+        requires(state.service(task.serviceId()))
+            && requires(commit.before().service(task.serviceId()))
+            && state.specOf(task).task().container().mounts().size() == 1;
+    for (Data data : dataOf(state, task)) {
+      Set<NodeId> known = places.get(data);
+      if (known != null
+          && known.add(node(task))
+          && required
+          && known.stream().allMatch(node -> state.node(node) != null)) {
+        breach.accept(
+            "task "
+                + state.nameOf(task)
+                + " got a node that does not have volume "
+                + data.volume());
+      }
+    }
+  }
+
+  /** A service that is not there yet has no other policy. */
+  private static boolean requires(@Nullable Service service) {
+    return service == null
+        || MovePolicy.orDefault(service.spec().labels()).localData()
+            == MovePolicy.LocalData.REQUIRES;
+  }
+
+  private static boolean isPlaced(@Nullable Task task) {
+    return task != null && task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED);
+  }
+
+  private static boolean runsAlone(State state, Task task) {
+    return task.isDesiredAlive()
+        && task.state() == TaskState.RUNNING
+        && state.services().stream()
+                .filter(service -> service.name().equalsIgnoreCase(state.specOf(task).name()))
+                .flatMap(service -> state.tasksIn(service.id(), task.slot()).stream())
+                .filter(SlotsReturnToTheirData::isPlaced)
+                .count()
+            == 1;
+  }
+
+  private static NodeId node(Task task) {
+    return Objects.requireNonNull(task.nodeId());
+  }
+
+  /** Only volumes whose name is the same for all tasks of a slot. */
+  private static List<Data> dataOf(State state, Task task) {
+    if (!(task.slot() instanceof SlotKey.Numbered slot) || slot.number() >= MOST_SLOTS) {
+      return List.of();
+    }
+    return state.specOf(task).task().container().mounts().stream()
+        .filter(Mount::isLocalData)
+        .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
+        .filter(volume -> !volume.contains("{{"))
+        .map(volume -> new Data(state.specOf(task).name(), slot, volume))
+        .toList();
+  }
+
+  /** Where data was left cannot be told from one state. */
+  @Override
+  public void check(State state, Consumer<String> breach) {}
+}
