@@ -12,8 +12,11 @@ import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +115,11 @@ public final class PortConflicts {
     if (ports.stream().allMatch(port -> port.published() == 0)) {
       return List.of();
     }
+    Map<Integer, List<Integer>> byNumber =
+        IntStream.range(0, ports.size())
+            .filter(i -> ports.get(i).published() != 0)
+            .boxed()
+            .collect(Collectors.groupingBy(i -> ports.get(i).published()));
     List<Conflict> found = new ArrayList<>();
     Set<Integer> done = new HashSet<>();
     for (Service other : state.services()) {
@@ -120,7 +128,7 @@ public final class PortConflicts {
       }
       ServiceSpec next = changed.apply(other);
       for (PortSpec taken : next == null ? portsOf(other) : next.endpoint().ports()) {
-        for (int i = 0; i < ports.size(); i++) {
+        for (int i : byNumber.getOrDefault(taken.published(), List.of())) {
           if (conflict(ports.get(i), taken) && done.add(i)) {
             found.add(new Conflict(i, ports.get(i), other, taken.publishMode()));
           }
@@ -146,10 +154,9 @@ public final class PortConflicts {
     return all;
   }
 
+  /** Of two ports with the same number. */
   private static boolean conflict(PortSpec wanted, PortSpec taken) {
-    return wanted.published() != 0
-        && wanted.published() == taken.published()
-        && wanted.protocol() == taken.protocol()
+    return wanted.protocol() == taken.protocol()
         && (wanted.publishMode() == PublishMode.INGRESS
             || taken.publishMode() == PublishMode.INGRESS);
   }
