@@ -2,8 +2,10 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,17 +49,32 @@ public record NetworkSpec(
         "attachable",
         attachable,
         "false: the ingress network cannot be attachable");
-    for (int i = 0; i < pools.size(); i++) {
-      for (int j = 0; j < i; j++) {
+    checkDisjoint(pools.stream().map(IpPool::subnet).toList(), check);
+    check.orThrow();
+  }
+
+  /** In the order of their addresses, a subnet can only overlap the last one that did not. */
+  private static void checkDisjoint(List<Subnet> subnets, Check check) {
+    Comparator<Subnet> byAddress =
+        Comparator.comparing((Subnet subnet) -> subnet.address().isV4())
+            .thenComparing(Subnet::first)
+            .thenComparingInt(Subnet::prefix);
+    List<Integer> order = new ArrayList<>(IntStream.range(0, subnets.size()).boxed().toList());
+    order.sort(Comparator.comparing(subnets::get, byAddress));
+    int outer = -1;
+    for (int i : order) {
+      if (outer < 0 || !subnets.get(outer).overlaps(subnets.get(i))) {
+        outer = i;
+      } else {
+        int later = Math.max(outer, i);
         check.that(
-            !pools.get(i).subnet().overlaps(pools.get(j).subnet()),
+            false,
             Fault.Code.DUPLICATE,
-            "pools[" + i + "].subnet",
-            pools.get(i).subnet(),
-            "a subnet that does not overlap " + pools.get(j).subnet());
+            "pools[" + later + "].subnet",
+            subnets.get(later),
+            "a subnet that does not overlap " + subnets.get(Math.min(outer, i)));
       }
     }
-    check.orThrow();
   }
 
   /** An overlay with the next free subnet. */
