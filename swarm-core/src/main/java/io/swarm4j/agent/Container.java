@@ -86,6 +86,15 @@ public interface Container {
   default void onPort(Consumer<Integer> listener) {}
 
   /**
+   * The TCP ports that its image or service declares and that it is not known to listen on. The
+   * agent probes them until each has answered once. To be called after {@link #start} has
+   * completed.
+   */
+  default List<Integer> awaitedPorts() {
+    return List.of();
+  }
+
+  /**
    * Follows a check that what runs the task does by itself, as a container engine does with
    * commands.
    *

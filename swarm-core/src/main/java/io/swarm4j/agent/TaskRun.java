@@ -7,6 +7,7 @@ import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskId;
@@ -42,6 +43,8 @@ final class TaskRun {
   private @Nullable Assignment assignment;
   private @Nullable Container container;
   private @Nullable HealthChecks health;
+  private @Nullable PortWatch ports;
+  private boolean passedChecks;
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
   private List<TaskFile> given = List.of();
@@ -298,6 +301,7 @@ final class TaskRun {
 
   /** Starts the health checks of a task, which runs once it has passed them. */
   private void watchHealth(Container present) {
+    ports = new PortWatch(loop, present, this::running);
     boolean passed = status.state() == TaskState.RUNNING;
     TaskHealth known =
         passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
@@ -309,10 +313,12 @@ final class TaskRun {
             known,
             new HealthListener());
     if (checks == null) {
+      passedChecks = true;
       running();
       return;
     }
     health = checks;
+    passedChecks = passed;
     status = status.withHealth(checks.health());
     if (!passed) {
       status = status.because(new Reason.AwaitingHealth("no successful probe yet"), "");
@@ -332,6 +338,7 @@ final class TaskRun {
 
     @Override
     public void passed() {
+      passedChecks = true;
       running();
     }
 
@@ -341,9 +348,24 @@ final class TaskRun {
     }
   }
 
+  /**
+   * A task runs once it has passed its checks, and says so if a declared port is still closed. One
+   * that starts beside its predecessor needs no traffic before it listens, and stays starting.
+   */
   private void running() {
-    if (status.state() == TaskState.STARTING) {
-      become(TaskState.RUNNING, "started", "", null);
+    if (!passedChecks || stopping || gone) {
+      return;
+    }
+    Integer port = ports == null ? null : ports.awaited();
+    Reason closed =
+        port == null ? null : new Reason.AwaitingHealth("it does not listen on port " + port);
+    Takeover takeover = Objects.requireNonNull(assignment).task().takeover();
+    boolean held = closed != null && takeover != null && takeover.startsFirst();
+    if (status.state() == TaskState.STARTING && !held) {
+      become(TaskState.RUNNING, "started", "", closed);
+    } else if (closed != null || status.reason() instanceof Reason.AwaitingHealth) {
+      status = status.because(closed, status.err());
+      agent.changed(this);
     }
   }
 
@@ -515,6 +537,9 @@ final class TaskRun {
   }
 
   private void endHealth() {
+    if (ports != null) {
+      ports.close();
+    }
     if (health != null) {
       health.close();
       health = null;

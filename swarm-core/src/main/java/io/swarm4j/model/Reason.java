@@ -61,7 +61,7 @@ public sealed interface Reason {
   /** It could not be prepared or started. */
   record StartFailed(String detail) implements Reason {}
 
-  /** It has started and waits for its first successful health check. */
+  /** It has started, and has yet to pass its first health check or to listen on a declared port. */
   record AwaitingHealth(String detail) implements Reason {}
 
   /** It ended by itself. */

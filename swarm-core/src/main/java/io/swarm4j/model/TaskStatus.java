@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param at when it came there
  * @param message short text as in Docker, such as {@code started}
  * @param err error text, empty if there is none
- * @param reason why it is not running; null while it runs
+ * @param reason why it is not running, or does not serve; null while it does
  * @param container the thing that runs; null before there is one
  * @param health what its health checks say; null without a check, or before the first has started
  */
@@ -70,6 +70,13 @@ public record TaskStatus(
     return state == TaskState.RUNNING
         && !(reason instanceof Reason.NodeLost)
         && (health == null || health.ready());
+  }
+
+  /**
+   * Whether it is {@linkplain #isReady ready} and listens on the ports that are declared for it.
+   */
+  public boolean isServing() {
+    return isReady() && !(reason instanceof Reason.AwaitingHealth);
   }
 
   /**

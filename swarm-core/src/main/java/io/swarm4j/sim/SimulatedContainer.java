@@ -11,6 +11,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -68,6 +70,25 @@ final class SimulatedContainer implements Container {
 
   boolean isRunning() {
     return startedAt != null && exit == null && !runtime.isPoweredOff();
+  }
+
+  /** Whether it has come to listen on the ports that are declared for it, if it ever started. */
+  boolean hasListened() {
+    return startedAt != null && awaitedPorts().isEmpty();
+  }
+
+  @Override
+  public List<Integer> awaitedPorts() {
+    Duration delay = behaviour.listenDelay();
+    if (delay == null
+        || (startedAt != null && !runtime.loop().now().isBefore(startedAt.plus(delay)))) {
+      return List.of();
+    }
+    TreeSet<Integer> ports = new TreeSet<>(context.service().task().container().exposedPorts());
+    context.service().endpoint().ports().stream()
+        .filter(port -> port.protocol() == PortSpec.Protocol.TCP)
+        .forEach(port -> ports.add(port.target()));
+    return List.copyOf(ports);
   }
 
   void setHealthy(boolean healthy) {
@@ -276,6 +297,7 @@ final class SimulatedContainer implements Container {
         start != null
             && exit == null
             && !unhealthy
+            && !(probe instanceof Probe.Tcp tcp && awaitedPorts().contains(tcp.port()))
             && (good == null || runtime.loop().now().isBefore(start.plus(good)));
     return CompletableFuture.completedFuture(
         healthy ? new ProbeResult(true, 0, "") : new ProbeResult(false, 1, "simulated"));

@@ -19,6 +19,7 @@ import io.swarm4j.agent.TaskLog;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
@@ -216,6 +217,18 @@ final class ProcessContainer extends SteppedContainer {
           runtime.forget(this);
           return null;
         });
+  }
+
+  @Override
+  public List<Integer> awaitedPorts() {
+    TreeSet<Integer> ports = new TreeSet<>(Objects.requireNonNull(image).ports());
+    ports.addAll(spec().exposedPorts());
+    for (PortSpec port : context.service().endpoint().ports()) {
+      if (port.protocol() == PortSpec.Protocol.TCP) {
+        ports.add(port.target());
+      }
+    }
+    return List.copyOf(ports);
   }
 
   @Override

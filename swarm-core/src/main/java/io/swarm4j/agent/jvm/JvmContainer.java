@@ -214,6 +214,16 @@ final class JvmContainer extends SteppedContainer {
     }
   }
 
+  @Override
+  public List<Integer> awaitedPorts() {
+    LiveTask task = live;
+    TreeSet<Integer> ports = declaredPorts(prepared());
+    if (task != null) {
+      task.ports().forEach(ports::remove);
+    }
+    return List.copyOf(ports);
+  }
+
   /** Threads of its code that have not ended. */
   List<Thread> threadsAlive() {
     LiveTask task = live;
