@@ -6,7 +6,6 @@ import io.swarm4j.model.MovePolicy.OnPlacementChange;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Placement;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Takeover.Cause;
@@ -99,9 +98,9 @@ public final class ConstraintEnforcer implements Reconciler {
   private void evict(Transaction tx, Service service, Task task, Node node, String what) {
     String detail = "node " + node.hostname() + " " + what;
     if (service.spec().mode().isGlobal() && !service.spec().task().placement().allows(node)) {
-      TaskWrites.shutDown(
-          tx, task, new Reason.ConstraintViolated(detail), ERR); // it shall have none
-    } else if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
+      return; // it has no successor in its slot: GlobalMoves ends it
+    }
+    if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
         != OnPlacementChange.NEW_TASKS) {
       restarts.moves().leave(tx, service, task, new Moves.Departure(Cause.PLACEMENT, detail));
     }

@@ -18,8 +18,10 @@ import java.util.Set;
 final class GlobalServices {
   private final RestartSupervisor restarts;
   private final LostNodes lost;
+  private final GlobalMoves moves;
 
-  GlobalServices(RestartSupervisor restarts, LostNodes lost) {
+  GlobalServices(RestartSupervisor restarts, LostNodes lost, GlobalMoves moves) {
+    this.moves = moves;
     this.restarts = restarts;
     this.lost = lost;
   }
@@ -64,10 +66,11 @@ final class GlobalServices {
   private void keepOrReplace(
       Transaction tx, Service service, Node node, Task task, boolean wanted, boolean paused) {
     if (!wanted) {
-      if (node.mustBeEmpty() && !lost.mustGo(tx, service, task, node.id())) {
-        return;
+      if (!node.mustBeEmpty()) {
+        moves.leave(tx, service, task);
+      } else if (lost.mustGo(tx, service, task, node.id())) {
+        TaskWrites.shutDown(tx, task, LostNodes.reason(node, node.id()), "");
       }
-      TaskWrites.shutDown(tx, task, reason(node), "");
     } else if (task.state().isTerminal() && !ServiceWrites.holds(tx, service, task)) {
       if (paused) {
         TaskWrites.shutDown(tx, task, new Reason.Stopped("node is paused"), "");
@@ -75,12 +78,6 @@ final class GlobalServices {
         restarts.restart(tx, service, task, new Reason.Stopped("ended"), "");
       }
     }
-  }
-
-  private static Reason reason(Node node) {
-    return node.mustBeEmpty()
-        ? LostNodes.reason(node, node.id())
-        : new Reason.ConstraintViolated("node " + node.hostname() + " no longer meets constraints");
   }
 
   /** Whether the last task ended by itself and the policy wants no successor. */

@@ -155,7 +155,7 @@ final class Moves {
         && successor.isDesiredAlive()
         && !successor.state().isTerminal()
         && !(successor.status().reason() instanceof Reason.NoSuitableNode)
-        && !(successor.status().isReady() && Takeovers.predecessors(state, successor).isEmpty());
+        && !(successor.status().isServing() && Takeovers.predecessors(state, successor).isEmpty());
   }
 
   /**
@@ -165,7 +165,11 @@ final class Moves {
   void leave(Transaction tx, Service service, Task task, Departure departure) {
     if (mustGoNow(tx, service, task, departure)) {
       Takeover takeover = departure.from(task, UpdateOrder.STOP_FIRST);
-      restarts.restart(tx, service, task, Takeovers.reason(takeover), Takeovers.error(takeover));
+      Reason why =
+          task.status().reason() instanceof Reason.NodeLost gone && isConnected(tx, task)
+              ? gone // it has ended with an earlier life of its node
+              : Takeovers.reason(takeover);
+      restarts.restart(tx, service, task, why, Takeovers.error(takeover));
       return;
     }
     if (ServiceWrites.isPaused(service)) {
@@ -180,6 +184,11 @@ final class Moves {
           .putIfAbsent(task.id(), departure);
       advance(tx, service);
     }
+  }
+
+  private static boolean isConnected(State state, Task task) {
+    Node node = state.node(Objects.requireNonNull(task.nodeId()));
+    return node != null && node.status().state() == Node.NodeState.READY;
   }
 
   /** Whether a task has no successor, and need not wait for the time of another one. */

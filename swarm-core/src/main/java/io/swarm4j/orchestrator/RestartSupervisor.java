@@ -61,6 +61,8 @@ public final class RestartSupervisor implements Reconciler {
             moves.recall(tx, task);
             takeovers.consider(tx, task);
           }
+        } else if (tasks.get(0).state() == TaskState.NEW) {
+          takeovers.consider(tx, tasks.get(0)); // it may compete for an address
         }
       }
     }

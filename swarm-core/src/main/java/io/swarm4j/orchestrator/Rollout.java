@@ -69,7 +69,14 @@ final class Rollout {
 
   private int busy;
   private boolean stopped;
+  private boolean settling;
   private boolean finishing;
+
+  /** Whether all slots are through, and no task of the new spec has run yet. */
+  private boolean unproven;
+
+  private boolean ran;
+
   private Instant lastProgress;
 
   /** Who hears how a roll-out came out; it is told once, and only if it was not stopped. */
@@ -78,6 +85,9 @@ final class Rollout {
 
     /** Nothing is left to do but for these slots, whose next task has no place; or again more. */
     void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots);
+
+    /** Nothing is left to do, but no task of the new spec has run; or now one has. */
+    void unproven(Transaction tx, Rollout rollout, boolean still);
 
     void failed(Transaction tx, Rollout rollout, String cause);
   }
@@ -192,9 +202,41 @@ final class Rollout {
       return;
     }
     tellWhoWaits(tx);
-    if (isThrough()) {
+    if (!isThrough()) {
+      return;
+    }
+    boolean proven = isProven(tx, present);
+    if (!proven && tx.tasksOf(service).stream().noneMatch(Task::isDesiredAlive)) {
+      if (!settling) { // the restart policy has its say first
+        settling = true;
+        control.after(monitor(), this::giveUp);
+      }
+    } else if (unproven == proven) {
+      outcome.unproven(tx, this, !proven);
+    }
+    unproven = !proven;
+    if (proven) {
       finishing = true;
       control.after(monitor(), this::finish);
+    }
+  }
+
+  /** A roll-out does not complete before a task of it has run, unless it has none that could. */
+  private boolean isProven(Transaction tx, Service present) {
+    ran = ran || RolloutProof.hasAnyRun(tx, present);
+    return ran || !RolloutProof.hasAnyTried(tx, present);
+  }
+
+  private void giveUp(Transaction tx) {
+    settling = false;
+    Service present = tx.service(service);
+    if (stopped || present == null || !isThrough()) {
+      return;
+    }
+    if (isProven(tx, present) || tx.tasksOf(service).stream().anyMatch(Task::isDesiredAlive)) {
+      step(tx);
+    } else {
+      fail(tx, "failure of all its tasks before any has run");
     }
   }
 
@@ -238,7 +280,13 @@ final class Rollout {
 
   private void finish(Transaction tx) {
     finishing = false;
-    if (!stopped && isThrough()) {
+    Service present = tx.service(service);
+    if (stopped || !isThrough()) {
+      return;
+    }
+    if (present != null && !isProven(tx, present)) {
+      step(tx); // it has got tasks meanwhile
+    } else {
       stopped = true;
       outcome.completed(tx, this);
     }
@@ -267,7 +315,7 @@ final class Rollout {
         }
       }
     }
-    if (old.isEmpty() && (begun == null || begun.state() == TaskState.RUNNING)) {
+    if (old.isEmpty() && (begun == null || RolloutProof.isAtWork(begun))) {
       return; // the slot was refilled with the new spec, or given up, meanwhile
     }
     if (begun == null && Updater.isOnPausedNode(tx, slot)) {
@@ -295,7 +343,7 @@ final class Rollout {
     busy++;
     Replacement replacement = new Replacement(slot);
     byNewTask.put(next.id(), replacement);
-    if (next.state() == TaskState.RUNNING) {
+    if (RolloutProof.isAtWork(next)) {
       isRunning(tx, replacement);
     } else {
       hasNoPlace(tx, replacement, next);
@@ -330,6 +378,13 @@ final class Rollout {
 
   /** Follows a task of the service. */
   void taskChanged(Transaction tx, Task task) {
+    followReplacement(tx, task);
+    if (unproven && (!task.isDesiredAlive() || RolloutProof.hasRun(task))) {
+      step(tx);
+    }
+  }
+
+  private void followReplacement(Transaction tx, Task task) {
     Replacement replacement = byNewTask.get(task.id());
     if (replacement == null) {
       return;
@@ -339,7 +394,7 @@ final class Rollout {
     } else if (task.state().isTerminal()) {
       byNewTask.remove(task.id());
       ended(tx, replacement, task);
-    } else if (task.state() == TaskState.RUNNING && replacement.runningSince == null) {
+    } else if (RolloutProof.hasRun(task) && replacement.runningSince == null) {
       isRunning(tx, replacement);
     } else {
       hasNoPlace(tx, replacement, task);
@@ -451,7 +506,7 @@ final class Rollout {
           && other.isDesiredAlive()
           && !OutdatedTasks.isOutdated(tx, present, other)) {
         byNewTask.put(other.id(), replacement);
-        if (other.state() == TaskState.RUNNING) { // it stood in for one that did not
+        if (RolloutProof.isAtWork(other)) { // it stood in for one that did not
           isRunning(tx, replacement);
         } else {
           replacement.runningSince = null;

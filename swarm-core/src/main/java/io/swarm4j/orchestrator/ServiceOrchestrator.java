@@ -31,6 +31,7 @@ public final class ServiceOrchestrator implements Reconciler {
   private final Drains drains = new Drains(unchecked::add);
   private final ReplicatedServices replicated;
   private final GlobalServices global;
+  private final GlobalMoves globalMoves = new GlobalMoves();
   private final JobServices jobs;
   private final Set<ServiceId> dirtyServices = new LinkedHashSet<>();
   private final Set<Slot> dirtySlots = new LinkedHashSet<>();
@@ -45,7 +46,7 @@ public final class ServiceOrchestrator implements Reconciler {
 
   public ServiceOrchestrator(RestartSupervisor restarts) {
     this.replicated = new ReplicatedServices(restarts, lost);
-    this.global = new GlobalServices(restarts, lost);
+    this.global = new GlobalServices(restarts, lost, globalMoves);
     this.jobs = new JobServices(restarts, lost);
     restarts.onOverdue(this::touch);
   }
@@ -56,6 +57,7 @@ public final class ServiceOrchestrator implements Reconciler {
     lost.begin(newControl);
     drains.begin(newControl, tx);
     replicated.begin(newControl);
+    globalMoves.begin(newControl);
     tx.services().forEach(service -> dirtyServices.add(service.id()));
   }
 
@@ -63,6 +65,7 @@ public final class ServiceOrchestrator implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     globals = null;
     lost.reconcile(changes, tx);
+    globalMoves.follow(changes);
     if (!changes.isEmpty()) {
       dirtyServices.addAll(heldRemovals);
       heldRemovals.clear();
@@ -181,6 +184,7 @@ public final class ServiceOrchestrator implements Reconciler {
     return before.status().state() != after.status().state()
         || !before.spec().equals(after.spec())
         || before.role() != after.role()
+        || !before.status().address().equals(after.status().address())
         || !before.description().equals(after.description());
   }
 
@@ -205,6 +209,8 @@ public final class ServiceOrchestrator implements Reconciler {
     }
     if (!dirtyServices.isEmpty() || !dirtySlots.isEmpty()) {
       control.again();
+    } else {
+      globalMoves.work(tx);
     }
   }
 
@@ -255,6 +261,7 @@ public final class ServiceOrchestrator implements Reconciler {
     removals.clear();
     heldRemovals.clear();
     replicated.end();
+    globalMoves.end();
     lost.end();
     drains.end();
     unchecked.clear();

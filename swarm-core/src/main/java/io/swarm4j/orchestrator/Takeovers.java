@@ -38,12 +38,15 @@ public final class Takeovers {
   /** Prepared tasks that wait for other services, or until their own may miss one more task. */
   private final Map<ServiceId, Set<TaskId>> prepared = new LinkedHashMap<>();
 
+  private final AddressHandover addresses = new AddressHandover();
+
   Takeovers(PendingStarts starts) {
     this.starts = starts;
   }
 
   void end() {
     prepared.clear();
+    addresses.clear();
   }
 
   /**
@@ -121,6 +124,7 @@ public final class Takeovers {
 
   /** Looks whether a task that has changed is ready to take over. */
   void consider(Transaction tx, Task next) {
+    addresses.consider(next);
     Takeover takeover = next.takeover();
     if (takeover == null || !next.isDesiredAlive() || !isReady(next, takeover)) {
       return;
@@ -148,7 +152,7 @@ public final class Takeovers {
 
   private boolean isReady(Task next, Takeover takeover) {
     return runsBeside(next, takeover)
-        ? next.status().isReady()
+        ? next.status().isServing()
         : next.state() == TaskState.READY && !starts.delays(next.id());
   }
 
@@ -185,6 +189,7 @@ public final class Takeovers {
 
   /** Lets prepared tasks take over, as many as their services may miss now. */
   void work(Transaction tx) {
+    addresses.work(tx);
     for (Iterator<Map.Entry<ServiceId, Set<TaskId>>> i = prepared.entrySet().iterator();
         i.hasNext() && !tx.isFull(); ) {
       Map.Entry<ServiceId, Set<TaskId>> entry = i.next();
@@ -241,7 +246,7 @@ public final class Takeovers {
     int wanted = wanted(state, service);
     Set<SlotKey> served = new HashSet<>();
     for (Task task : state.tasksOf(service.id())) {
-      if (task.isDesiredAlive() && task.status().isReady()) {
+      if (task.isDesiredAlive() && task.status().isServing()) {
         served.add(task.slot());
       }
     }

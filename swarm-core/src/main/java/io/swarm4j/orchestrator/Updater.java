@@ -85,7 +85,7 @@ public final class Updater implements Reconciler {
           rollout.taskChanged(tx, task);
         }
         boolean ofJob = task.iteration() > 0; // a run replaces no task of an earlier one
-        if (!ofJob && task.status().isReady() && !wasReady(change)) {
+        if (!ofJob && task.status().isServing() && !wasServing(change)) {
           retireOld(tx, task);
         }
       } else if (change.latest() instanceof Service service) {
@@ -200,7 +200,7 @@ public final class Updater implements Reconciler {
     String why = status == null ? "" : status.message();
     boolean begun = unfinished || running != null || RolloutLog.wasPaused(service);
     List<SlotKey> dirty = openSlots(tx, service, begun);
-    if (dirty.isEmpty()) {
+    if (dirty.isEmpty() && (!unfinished || RolloutProof.isNeedless(tx, service))) {
       if (unfinished) {
         complete(tx, RolloutLog.begun(service, tx.now(), rollback, why), rollback);
       }
@@ -308,11 +308,13 @@ public final class Updater implements Reconciler {
   }
 
   private static boolean isBegun(Transaction tx, Service service, Task task) {
-    return task.state().isBefore(TaskState.RUNNING) && !OutdatedTasks.isOutdated(tx, service, task);
+    return !task.state().isTerminal()
+        && !RolloutProof.isAtWork(task)
+        && !OutdatedTasks.isOutdated(tx, service, task);
   }
 
-  private static boolean wasReady(Change change) {
-    return change.before() instanceof Task before && before.status().isReady();
+  private static boolean wasServing(Change change) {
+    return change.before() instanceof Task before && before.status().isServing();
   }
 
   /**
@@ -354,7 +356,7 @@ public final class Updater implements Reconciler {
   }
 
   private static boolean takesOver(Transaction tx, Service service, Task task) {
-    return task.status().isReady()
+    return task.status().isServing()
         && task.isDesiredAlive()
         && !OutdatedTasks.isOutdated(tx, service, task);
   }
@@ -418,11 +420,33 @@ public final class Updater implements Reconciler {
     @Override
     public void waits(Transaction tx, Rollout rollout, Set<SlotKey> slots) {
       Service service = tx.service(rollout.service());
-      UpdateStatus status = service == null ? null : service.updateStatus();
-      if (service != null && status != null) {
+      if (service != null) {
+        List<SlotKey> full = slots.stream().filter(slot -> !isLeft(tx, service, slot)).toList();
+        say(tx, service, full.isEmpty() ? "" : "no node has room for " + names(tx, service, full));
+      }
+    }
+
+    /** Whether a slot of a global service gets no next task, because the service moves away. */
+    private static boolean isLeft(Transaction tx, Service service, SlotKey slot) {
+      Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
+      return node != null && !service.spec().task().placement().allows(node);
+    }
+
+    @Override
+    public void unproven(Transaction tx, Rollout rollout, boolean still) {
+      Service service = tx.service(rollout.service());
+      if (service != null) {
+        say(tx, service, still ? "none of its tasks has run yet" : "");
+      }
+    }
+
+    /** Notes in the status what a roll-out waits for; empty for nothing. */
+    private static void say(Transaction tx, Service service, String awaited) {
+      UpdateStatus status = service.updateStatus();
+      if (status != null) {
         String message = status.message().replaceFirst(WAITS + ".*", "");
-        if (!slots.isEmpty()) {
-          message += WAITS + "no node has room for " + names(tx, service, slots);
+        if (!awaited.isEmpty()) {
+          message += WAITS + awaited;
         }
         tx.put(
             service.withUpdateStatus(
@@ -430,7 +454,7 @@ public final class Updater implements Reconciler {
       }
     }
 
-    private static String names(Transaction tx, Service service, Set<SlotKey> slots) {
+    private static String names(Transaction tx, Service service, List<SlotKey> slots) {
       return slots.stream()
           .map(
               slot -> {

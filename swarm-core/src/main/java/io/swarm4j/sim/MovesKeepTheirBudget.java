@@ -4,6 +4,7 @@ import io.swarm4j.model.Drain;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
@@ -22,8 +23,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A task that moves ends only when its successor is ready to take over, and when its service may
- * miss one more task than it does, whatever it misses the others for.
+ * A task that moves ends only when its successor is ready to take over or needs its address, and
+ * when its service may miss one more task than it does, whatever it misses the others for.
  */
 final class MovesKeepTheirBudget implements Invariant {
   /** A deadline may have been set by a clock that was this much ahead. */
@@ -42,6 +43,7 @@ final class MovesKeepTheirBudget implements Invariant {
           && before.isDesiredAlive()
           && before.status().isReady()
           && !after.isDesiredAlive()
+          && !(after.status().reason() instanceof Reason.NodeLost)
           && !Preemption.hasMadeRoom(after)
           && !after.state().isTerminal()) {
         for (Task successor : commit.after().tasksIn(after.serviceId(), after.slot())) {
@@ -73,13 +75,14 @@ final class MovesKeepTheirBudget implements Invariant {
       return;
     }
     String what = "task " + state.nameOf(from) + " made way ";
-    if (takeover.startsFirst()) {
+    boolean needsItsAddress = successor.status().reason() instanceof Reason.Allocation;
+    if (takeover.startsFirst() && !needsItsAddress) {
       if (!successor.status().isReady()) {
         breach.accept(what + "before " + successor.id() + " did its work");
       }
       return;
     }
-    if (successor.state().isBefore(TaskState.READY)) {
+    if (successor.state().isBefore(TaskState.READY) && !needsItsAddress) {
       breach.accept(what + "before " + successor.id() + " was prepared");
     }
     int missing = missing(state, service);

@@ -1,0 +1,104 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Takeover;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends a task before its successor is prepared, where the successor can get no address but that
+ * one: a fixed address, or the last of a network. The task keeps running if another one would get
+ * the address, or if one is about to become free anyway.
+ */
+final class AddressHandover {
+  private final Set<TaskId> successors = new LinkedHashSet<>();
+
+  /** Tasks without an address that take over from no other. */
+  private final Set<TaskId> rivals = new LinkedHashSet<>();
+
+  void clear() {
+    successors.clear();
+    rivals.clear();
+  }
+
+  /** Takes note of a task that has changed. */
+  void consider(Task task) {
+    if (lacksAddress(task)) {
+      (task.takeover() == null ? rivals : successors).add(task.id());
+    } else if (!rivals.isEmpty()) {
+      rivals.remove(task.id());
+    }
+  }
+
+  private static boolean lacksAddress(@Nullable Task task) {
+    return task != null
+        && task.state() == TaskState.NEW
+        && task.isDesiredAlive()
+        && task.status().reason() instanceof Reason.Allocation lack
+        && lack.resource().equals("address");
+  }
+
+  /** Ends the tasks whose addresses their successors need. */
+  void work(Transaction tx) {
+    if (successors.isEmpty()) {
+      return;
+    }
+    successors.removeIf(id -> !lacksAddress(tx.task(id)));
+    rivals.removeIf(id -> !lacksAddress(tx.task(id)));
+    for (TaskId id : successors) {
+      Task next = Objects.requireNonNull(tx.task(id));
+      Takeover takeover = Objects.requireNonNull(next.takeover());
+      List<Task> earlier = Takeovers.predecessors(tx, next);
+      if (earlier.stream().anyMatch(task -> holdsWhatItNeeds(tx, task, next))
+          && mayStopFirst(tx, next, takeover)
+          && !hasRival(tx, next)
+          && !isAboutToBeFreed(tx, next)) {
+        earlier.forEach(task -> Takeovers.end(tx, task, takeover));
+      }
+    }
+  }
+
+  private static boolean holdsWhatItNeeds(State state, Task task, Task next) {
+    ServiceSpec old = state.specOf(task);
+    ServiceSpec now = state.specOf(next);
+    return !task.attachments().isEmpty()
+        && old.task().networks().containsAll(now.task().networks())
+        && (now.endpoint().ports().isEmpty() || !old.endpoint().ports().isEmpty());
+  }
+
+  private static boolean mayStopFirst(State state, Task next, Takeover takeover) {
+    Service service = state.service(next.serviceId());
+    return service != null
+        && Dependencies.unmet(state, state.specOf(next)) == null
+        && (takeover.isMove()
+            ? Takeovers.spare(state, service) > 0
+            : !ServiceWrites.isPaused(service));
+  }
+
+  private boolean hasRival(State state, Task next) {
+    return rivals.stream()
+        .map(id -> Objects.requireNonNull(state.task(id)))
+        .anyMatch(rival -> Objects.equals(rival.status().reason(), next.status().reason()));
+  }
+
+  /** Whether a task of the service is ending on a connected node, and so returns an address. */
+  private static boolean isAboutToBeFreed(Transaction tx, Task next) {
+    return tx.tasksOf(next.serviceId()).stream()
+        .filter(task -> !task.attachments().isEmpty() && !task.state().isTerminal())
+        .anyMatch(
+            task ->
+                task.isDesiredAlive()
+                    ? !Takeovers.predecessors(tx, task).isEmpty()
+                    : PendingStarts.mustBeAwaited(tx, task));
+  }
+}

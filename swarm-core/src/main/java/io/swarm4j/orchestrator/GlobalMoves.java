@@ -1,0 +1,146 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Drain;
+import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.MovePolicy.OnPlacementChange;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Timer;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ends the tasks of global services on nodes that no longer meet the constraints. A task that
+ * serves keeps doing so while tasks on other nodes are starting to take its place, for at most as
+ * long as a drain may take.
+ */
+final class GlobalMoves {
+  private final Map<ServiceId, Set<TaskId>> leaving = new LinkedHashMap<>();
+
+  /** Services of {@link #leaving} of which something has changed. */
+  private final Set<ServiceId> changed = new LinkedHashSet<>();
+
+  /** Services of {@link #leaving} whose time runs, with the timer that ends it. */
+  private final Map<ServiceId, Timer> limits = new LinkedHashMap<>();
+
+  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  private Control control;
+
+  void begin(Control newControl) {
+    control = newControl;
+  }
+
+  void end() {
+    leaving.clear();
+    limits.clear();
+    changed.clear();
+  }
+
+  /** Has a task end on a node that its service does not allow: now, or when {@link #work} does. */
+  void leave(Transaction tx, Service service, Task task) {
+    if (!task.status().isReady()
+        || MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
+            == OnPlacementChange.AT_ONCE) {
+      stop(tx, task.id());
+      return;
+    }
+    leaving.computeIfAbsent(service.id(), any -> new LinkedHashSet<>()).add(task.id());
+    changed.add(service.id());
+  }
+
+  /** Takes note of what may end a wait. */
+  void follow(List<Change> changes) {
+    if (leaving.isEmpty()) {
+      return;
+    }
+    for (Change change : changes) {
+      if (!(change.latest() instanceof Task task)) {
+        changed.addAll(leaving.keySet());
+      } else if (leaving.containsKey(task.serviceId())) {
+        changed.add(task.serviceId());
+      }
+    }
+  }
+
+  /** Ends the tasks that need not wait; to be called when all nodes have their tasks. */
+  void work(Transaction tx) {
+    for (ServiceId id : changed) {
+      Set<TaskId> tasks = leaving.getOrDefault(id, new LinkedHashSet<>());
+      Service service = tx.service(id);
+      tasks.removeIf(task -> !mustLeave(tx, tx.task(task)));
+      if (service == null || tasks.isEmpty() || !isArriving(tx, service)) {
+        tasks.forEach(task -> stop(tx, task));
+        leaving.remove(id);
+        limits.getOrDefault(id, Timer.NONE).cancel();
+        limits.remove(id);
+      } else if (!limits.containsKey(id)) {
+        limits.put(id, control.after(Drain.USUAL_TIMEOUT, later -> timedOut(later, id)));
+      }
+    }
+    changed.clear();
+  }
+
+  private void timedOut(Transaction tx, ServiceId id) {
+    Set<TaskId> tasks = leaving.remove(id);
+    limits.remove(id);
+    if (tasks != null) {
+      tasks.forEach(task -> stop(tx, task));
+    }
+  }
+
+  /**
+   * Whether a task on an allowed node is starting; while none serves there, one that waits counts,
+   * too, unless it waits for an address.
+   */
+  private static boolean isArriving(State state, Service service) {
+    boolean served = false;
+    boolean waiting = false;
+    for (Task task : state.tasksOf(service.id())) {
+      Reason reason = task.status().reason();
+      if (!task.isDesiredAlive() || mustLeave(state, task) || reason instanceof Reason.Allocation) {
+        continue;
+      }
+      if (task.status().isServing()) {
+        served = true;
+      } else if (task.desiredState() == TaskState.RUNNING
+          && (reason instanceof Reason.InProgress
+              || reason instanceof Reason.Image
+              || reason instanceof Reason.AwaitingHealth)) {
+        return true;
+      } else {
+        waiting = true;
+      }
+    }
+    return waiting && !served;
+  }
+
+  private static boolean mustLeave(State state, @Nullable Task task) {
+    if (task == null || !task.isDesiredAlive() || task.nodeId() == null) {
+      return false;
+    }
+    Service service = state.service(task.serviceId());
+    Node node = state.node(task.nodeId());
+    return service != null && node != null && !service.spec().task().placement().allows(node);
+  }
+
+  private static void stop(Transaction tx, TaskId id) {
+    Task task = tx.task(id);
+    Node node = task == null ? null : PendingStarts.nodeOf(tx, task);
+    if (task != null && node != null && mustLeave(tx, task)) {
+      String detail = "node " + node.hostname() + " no longer meets constraints";
+      TaskWrites.shutDown(tx, task, new Reason.ConstraintViolated(detail), "");
+    }
+  }
+}

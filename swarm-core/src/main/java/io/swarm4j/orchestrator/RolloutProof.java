@@ -1,0 +1,48 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskHealth;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.State;
+
+/** Tells whether the tasks of a release have shown that it can run. */
+final class RolloutProof {
+  private RolloutProof() {}
+
+  /** Whether a roll-out that has no task to replace is complete as it is. */
+  static boolean isNeedless(State state, Service service) {
+    return (service.spec().mode() instanceof ServiceMode.Replicated mode && mode.replicas() == 0)
+        || hasAnyRun(state, service);
+  }
+
+  /** Whether a task of the present spec has run. */
+  static boolean hasAnyRun(State state, Service service) {
+    return state.tasksOf(service.id()).stream()
+        .anyMatch(task -> hasRun(task) && !OutdatedTasks.isOutdated(state, service, task));
+  }
+
+  /** Whether a task of the present spec is to run, or has failed to. */
+  static boolean hasAnyTried(State state, Service service) {
+    return state.tasksOf(service.id()).stream()
+        .filter(task -> task.isDesiredAlive() || RestartHistory.endedByItself(task))
+        .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
+  }
+
+  /** Whether a task is at work, or has ended by itself after it had started and was healthy. */
+  static boolean hasRun(Task task) {
+    TaskHealth health = task.status().health();
+    return isAtWork(task)
+        || (RestartHistory.endedByItself(task)
+            && task.status().container() != null
+            && (health == null || health.state() == TaskHealth.State.HEALTHY));
+  }
+
+  /** Whether a task runs and listens on its declared ports. */
+  static boolean isAtWork(Task task) {
+    return task.state() == TaskState.RUNNING
+        && !(task.status().reason() instanceof Reason.AwaitingHealth);
+  }
+}
