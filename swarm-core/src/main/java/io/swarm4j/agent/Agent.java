@@ -223,7 +223,9 @@ public final class Agent implements AutoCloseable {
     listener.described(described);
     describedAnew = false;
     asked = loop.now();
-    return new ToManager.Register(node, described, address);
+    List<TaskId> live =
+        runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
+    return new ToManager.Register(node, described, address, new ToManager.Inventory(live));
   }
 
   private void lost(long which, String why) {
@@ -503,6 +505,33 @@ public final class Agent implements AutoCloseable {
               .whenComplete((done, failure) -> ended.complete(null));
         });
     return ended;
+  }
+
+  /**
+   * The same as {@link #retire} for a node whose swarm keeps running: it tells the leader of each
+   * task that has ended, so that the task is replaced at once. Any thread.
+   *
+   * @param limit longest grace period
+   * @return completes once all have ended and the leader has answered, or has had two seconds to
+   */
+  public CompletionStage<Void> shutDown(Duration limit) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          ShutdownReport report = new ShutdownReport(node, loop, managers, hasSession());
+          if (unheard != null) {
+            unheard.tasks().forEach(task -> report.add(task.task(), task.status()));
+          }
+          unreported.forEach(report::add);
+          leave(true);
+          var unused =
+              CompletableFuture.allOf(
+                      runs.values().stream()
+                          .map(run -> run.shutDown(limit, report).toCompletableFuture())
+                          .toArray(CompletableFuture[]::new))
+                  .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
+        });
+    return done;
   }
 
   /**

@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
@@ -569,6 +570,36 @@ final class TaskRun {
     }
     Duration grace = grace();
     return container.stop(grace.compareTo(limit) < 0 ? grace : limit);
+  }
+
+  /** The same as {@link #retire}, and adds its end to the last report of its node. */
+  CompletionStage<Void> shutDown(Duration limit, ShutdownReport report) {
+    Assignment last = assignment;
+    if (last == null || isOver() || GuestServices.isGuest(last.service())) {
+      return retire(limit);
+    }
+    Reason why =
+        last.task().isDesiredAlive()
+            ? new Reason.NodeLost(agent.node(), ShutdownReport.WHY)
+            : cause(last);
+    return retire(limit)
+        .thenRunAsync(
+            () -> {
+              Exit exit = container == null ? null : now(container.exit());
+              if (exit != null) {
+                withExitCode(exit.code());
+              }
+              report.add(
+                  id,
+                  new TaskStatus(
+                      TaskState.SHUTDOWN,
+                      loop.now(),
+                      "shutdown",
+                      ShutdownReport.WHY,
+                      why,
+                      status.container()));
+            },
+            loop);
   }
 
   /** Lets go without touching the container. */

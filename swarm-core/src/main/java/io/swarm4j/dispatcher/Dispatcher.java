@@ -171,7 +171,7 @@ public final class Dispatcher implements Reconciler {
     peer.session = session;
     registering.put(session.node, session);
     writes
-        .submit(tx -> markReady(tx, register.node(), register.description(), register.address()))
+        .submit(tx -> markReady(tx, register))
         .whenComplete((known, failure) -> registered(peer, session, known, failure));
   }
 
@@ -180,8 +180,20 @@ public final class Dispatcher implements Reconciler {
       peer.out.accept(new ToNode.Refused(NOT_LEADING));
       return;
     }
-    write(tx -> markUnfit(tx, unfit.node(), unfit.why()));
-    peer.out.accept(new ToNode.Refused(unfit.why()));
+    Session open = sessions.get(unfit.node());
+    if (open != null && !unfit.ended().isEmpty()) { // its goodbye was overtaken, or lost
+      open.send(new ToNode.Refused(unfit.why()));
+      disconnected(open, unfit.why());
+    }
+    Objects.requireNonNull(controlLoop)
+        .offer(
+            tx -> {
+              markUnfit(tx, unfit.node(), unfit.why());
+              StatusMerge.apply(tx, unfit.node(), unfit.ended());
+            })
+        .whenComplete(
+            (done, failure) ->
+                peer.out.accept(new ToNode.Refused(failure == null ? unfit.why() : NOT_LEADING)));
   }
 
   /** A node that is unreachable for long goes on being so, for the reason that it tells now. */
@@ -235,19 +247,21 @@ public final class Dispatcher implements Reconciler {
     return false;
   }
 
-  private static boolean markReady(
-      Transaction tx, NodeId id, NodeDescription description, String address) {
-    Node node = tx.node(id);
+  private static boolean markReady(Transaction tx, ToManager.Register register) {
+    Node node = tx.node(register.node());
     if (node == null) {
       return false;
     }
     NodeStatus status = node.status();
     Instant since = status.state() == NodeState.READY ? status.since() : tx.now();
     Node ready =
-        node.withDescription(accepted(description, node))
-            .withStatus(new NodeStatus(NodeState.READY, "", address, since));
+        node.withDescription(accepted(register.description(), node))
+            .withStatus(new NodeStatus(NodeState.READY, "", register.address(), since));
     if (!ready.equals(node)) {
       tx.put(ready);
+    }
+    if (register.inventory() != null) {
+      StatusMerge.markMissing(tx, node, register.inventory());
     }
     return true;
   }
@@ -390,16 +404,14 @@ public final class Dispatcher implements Reconciler {
 
   private void report(Session session, ToManager.Report report) {
     ControlLoop writes = controlLoop;
-    if (writes == null) {
-      return;
+    if (writes == null || registering.containsKey(session.node)) {
+      return; // the next session, which may be of another life of the node, reports all again
     }
     writes
         .offer(
             tx -> {
               describe(tx, session.node, report.description());
-              for (ToManager.TaskReport task : report.tasks()) {
-                StatusMerge.apply(tx, session.node, task.task(), task.status());
-              }
+              StatusMerge.apply(tx, session.node, report.tasks());
             })
         .whenComplete(
             (done, failure) -> {

@@ -1,5 +1,7 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
@@ -7,6 +9,9 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Transaction;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * Takes a node's word on a task into the state: only of tasks that it was given, and only forward.
@@ -14,7 +19,28 @@ import io.swarm4j.store.Transaction;
 final class StatusMerge {
   private StatusMerge() {}
 
-  static void apply(Transaction tx, NodeId node, TaskId id, TaskStatus reported) {
+  static void apply(Transaction tx, NodeId node, List<ToManager.TaskReport> reports) {
+    reports.forEach(report -> apply(tx, node, report.task(), report.status()));
+  }
+
+  /**
+   * Withdraws the tasks that are stored as running and that a node does not list when it registers.
+   * Its first report tells how they have ended.
+   */
+  static void markMissing(Transaction tx, Node node, ToManager.Inventory inventory) {
+    Set<TaskId> present = new HashSet<>(inventory.tasks());
+    for (Task task : tx.tasksOn(node.id())) {
+      if (task.isDesiredAlive()
+          && task.state() == TaskState.RUNNING
+          && !present.contains(task.id())) {
+        Reason gone =
+            new Reason.NodeLost(node.id(), "node " + node.hostname() + " no longer runs it");
+        tx.put(task.withStatus(task.status().because(gone, task.status().err())));
+      }
+    }
+  }
+
+  private static void apply(Transaction tx, NodeId node, TaskId id, TaskStatus reported) {
     Task task = tx.task(id);
     if (task == null
         || !node.equals(task.nodeId())

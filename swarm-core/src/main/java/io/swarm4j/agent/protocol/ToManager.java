@@ -16,16 +16,45 @@ public sealed interface ToManager {
    * @param node who asks
    * @param description what the node says of itself
    * @param address address under which its tasks and published ports are reached
+   * @param inventory what it runs now; null from nodes that do not tell
    */
-  record Register(NodeId node, NodeDescription description, String address) implements ToManager {}
+  record Register(
+      NodeId node, NodeDescription description, String address, @Nullable Inventory inventory)
+      implements ToManager {
+    /** Of a node that does not tell what it runs. */
+    public Register(NodeId node, NodeDescription description, String address) {
+      this(node, description, address, null);
+    }
+  }
+
+  /**
+   * What a node runs at one moment.
+   *
+   * @param tasks all that it has and that have not ended
+   */
+  record Inventory(List<TaskId> tasks) {
+    public Inventory {
+      tasks = tasks == null ? List.of() : List.copyOf(tasks);
+    }
+  }
 
   /**
    * The node cannot run tasks now and opens no session; the answer is a refusal.
    *
    * @param node who says so
    * @param why what keeps it, such as an engine that does not answer
+   * @param ended the tasks that it has ended because it shuts down
    */
-  record Unfit(NodeId node, String why) implements ToManager {}
+  record Unfit(NodeId node, String why, List<TaskReport> ended) implements ToManager {
+    public Unfit {
+      ended = ended == null ? List.of() : List.copyOf(ended);
+    }
+
+    /** Of a node that has ended no task. */
+    public Unfit(NodeId node, String why) {
+      this(node, why, List.of());
+    }
+  }
 
   /** The node is alive. */
   record Heartbeat(long session) implements ToManager {}

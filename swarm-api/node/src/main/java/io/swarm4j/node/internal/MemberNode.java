@@ -522,7 +522,7 @@ public final class MemberNode implements AutoCloseable {
   public void endTasks(Duration limit) {
     Duration most = limit.plus(LAST_STEPS);
     try {
-      agent.retire(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
+      agent.shutDown(limit).toCompletableFuture().get(most.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException stubborn) {
       LOG.warn("not all tasks have ended within {}", most);
     } catch (InterruptedException hurry) {
