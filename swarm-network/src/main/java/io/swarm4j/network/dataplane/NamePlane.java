@@ -55,7 +55,7 @@ final class NamePlane implements AutoCloseable {
   private boolean retrying;
   private volatile @Nullable DnsServer server;
   private boolean closed;
-  private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
   private volatile Map<NetworkId, InetSocketAddress> open = Map.of();
 
   /**
@@ -86,9 +86,10 @@ final class NamePlane implements AutoCloseable {
     }
   }
 
-  /** Completes once the servers that were asked for last are open, or cannot be. Loop only. */
+  /** Completes once the servers that were asked for last are open, or cannot be. Any thread. */
   CompletableFuture<Void> settled() {
-    return settled;
+    // where port 53 is refused, another attempt follows
+    return settled.thenCompose(done -> settled.isDone() ? settled : settled());
   }
 
   /** Questions received since the start. Any thread. */

@@ -325,8 +325,26 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return done;
   }
 
-  /** Completes once a revision is in force, or the lease for that is over. Any thread. */
+  /**
+   * Completes once a revision is in force in the balancer and the name servers, or the lease for
+   * that is over. Any thread.
+   */
   public CompletionStage<@Nullable Void> inForce(long revision) {
+    return balanced(revision).thenCompose(done -> named());
+  }
+
+  private CompletionStage<@Nullable Void> named() {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    var unused = names.settled().thenRun(() -> done.complete(null));
+    if (closed) {
+      done.complete(null);
+    } else if (!done.isDone()) {
+      loop.schedule(WITHDRAWAL_LEASE, () -> done.complete(null));
+    }
+    return done;
+  }
+
+  private CompletionStage<@Nullable Void> balanced(long revision) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     if (revision <= applied || closed) {
       done.complete(null);
