@@ -49,7 +49,19 @@ public class InjectedFault {
         machine, "loses power", c -> c.powerOff(machine, false), c -> c.powerOn(machine));
   }
 
-  /** The same with the loss of a manager's disk. */
+  /**
+   * A machine is shut down in good order: its node ends its tasks, and tells the leader. It starts
+   * again at the end.
+   */
+  public static InjectedFault shutdown(String machine) {
+    return onMachine(
+        machine,
+        "is shut down",
+        c -> c.power().shutDown(c.machine(machine), () -> {}),
+        c -> c.powerOn(machine));
+  }
+
+  /** A machine loses power, and a manager its disk. It starts again at the end. */
   public static InjectedFault destroy(String machine) {
     return onMachine(
         machine, "is destroyed", c -> c.powerOff(machine, true), c -> c.powerOn(machine));

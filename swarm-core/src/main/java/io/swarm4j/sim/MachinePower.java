@@ -1,5 +1,6 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
@@ -11,6 +12,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +21,7 @@ import java.util.function.UnaryOperator;
 
 /** Starts and ends what runs on the machines of a simulated swarm. */
 final class MachinePower {
+  private static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
   private final SimulatedCluster cluster;
   private final SimulatedConsensus consensus;
   private final SimulatedRoles roles;
@@ -104,6 +107,9 @@ final class MachinePower {
   private void arriving(SimulatedMachine machine, ToNode message) {
     if (message instanceof ToNode.Assignments assignments) {
       cluster.supervision().arriving(machine, assignments);
+    } else if (message instanceof ToNode.Registered && !machine.registered) {
+      machine.registered = true;
+      cluster.supervision().registered();
     }
   }
 
@@ -114,6 +120,9 @@ final class MachinePower {
       machine.agentLoop.close();
     }
     machine.agent = null;
+    machine.link = null;
+    machine.registered = false;
+    machine.closing = false;
     machine.agentLoop = null;
     if (withTasks) {
       cluster.supervision().losesPower(machine);
@@ -131,6 +140,34 @@ final class MachinePower {
     }
   }
 
+  /** The same, but the leader sees its connection break. */
+  void halt(SimulatedMachine machine) {
+    if (machine.link != null) {
+      machine.link.close();
+    }
+    off(machine, false);
+  }
+
+  /** Has the agent end its tasks in good order and say so; then {@code afterwards} runs. */
+  void shutDown(SimulatedMachine machine, Runnable afterwards) {
+    Agent agent = machine.agent;
+    if (agent == null || machine.closing) {
+      return;
+    }
+    cluster.note("machine " + machine.name + " shuts down");
+    machine.closing = true;
+    agent
+        .shutDown(CLOSE_LIMIT)
+        .thenRunAsync(
+            () -> {
+              if (agent.equals(machine.agent)) {
+                off(machine, false);
+                cluster.users().execute(afterwards); // a future would swallow what it throws
+              }
+            },
+            cluster.users());
+  }
+
   void kill(SimulatedMachine machine) {
     if (machine.isUp()) {
       cluster.note("the engine on " + machine.name + " is killed");
@@ -141,6 +178,9 @@ final class MachinePower {
   }
 
   void on(SimulatedMachine machine) {
+    if (machine.closing) {
+      off(machine, false); // it takes too long
+    }
     if (!machine.isUp()) {
       cluster.note("machine " + machine.name + " starts");
       if (machine.runtime.isPoweredOff()) {

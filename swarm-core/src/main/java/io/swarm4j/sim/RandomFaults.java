@@ -23,7 +23,8 @@ public final class RandomFaults {
   public static InjectedFault draw(Chance chance, List<String> machines) {
     String machine = machines.get(chance.nextInt(machines.size()));
     return switch (chance.nextInt(16)) {
-      case 0, 1 -> InjectedFault.powerOff(machine);
+      case 0 -> InjectedFault.powerOff(machine);
+      case 1 -> InjectedFault.shutdown(machine);
       case 2 -> InjectedFault.kill(machine);
       case 3 -> InjectedFault.leaderLoss();
       case 4 -> InjectedFault.leadershipLoss();

@@ -402,6 +402,11 @@ public final class SimulatedCluster implements AutoCloseable {
     power.off(machine(name), losesState);
   }
 
+  /** Takes the power from a machine whose connection the leader sees break. */
+  public void halt(String name) {
+    power.halt(machine(name));
+  }
+
   /** Kills the engine's process on a machine. Its tasks run on. */
   public void kill(String name) {
     power.kill(machine(name));

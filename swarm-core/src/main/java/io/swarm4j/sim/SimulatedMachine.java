@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
@@ -30,6 +31,16 @@ final class SimulatedMachine {
   @Nullable Manager manager;
   @Nullable ManagerAssembly assembly;
   @Nullable Forwarder forwarder;
+
+  /** The newest connection of its agent. */
+  Managers.@Nullable Link link;
+
+  /** Whether a leader has opened a session with the present life of its agent. */
+  boolean registered;
+
+  /** Whether its agent is ending its tasks, after which the power goes off. */
+  boolean closing;
+
   List<? extends Reconciler> components = List.of();
   Duration skew = Duration.ZERO;
 

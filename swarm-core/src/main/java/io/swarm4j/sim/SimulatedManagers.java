@@ -26,7 +26,9 @@ record SimulatedManagers(
     if (leader == null || leader.manager == null) {
       throw new UnavailableException("no manager in reach of " + machine.name + " leads");
     }
-    return new Connection(leader, leader.manager, receiver, closed);
+    Link link = new Connection(leader, leader.manager, receiver, closed);
+    machine.link = link;
+    return link;
   }
 
   private final class Connection implements Link {
@@ -60,7 +62,8 @@ record SimulatedManagers(
     }
 
     @Override
-    public void send(ToManager message) {
+    public void send(ToManager original) {
+      ToManager message = cluster.options().parts().message(machine.name, original);
       up.send(() -> arrive(message));
     }
 

@@ -1,12 +1,16 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import java.time.Instant;
 import java.util.List;
 
 /** What a simulated swarm takes from the modules above the core. */
@@ -51,6 +55,16 @@ public interface SimulatedParts {
    */
   default List<String> inconsistencies(List<? extends Reconciler> components, State atRest) {
     return List.of();
+  }
+
+  /** What the agent of a machine sends when it means to send {@code message}. */
+  default ToManager message(String machine, ToManager message) {
+    return message;
+  }
+
+  /** Whether a wait for a service would end now with the outcome that it has converged. */
+  default boolean isConverged(View view, Service service, Instant now) {
+    return false;
   }
 
   /** What must hold beyond the invariants of the core; one set for each swarm. */

@@ -186,6 +186,17 @@ public final class SimulatedRuntime implements Runtime {
     return container != null && container.isRunning();
   }
 
+  /** Whether a task is here, and has not come to listen on its declared ports. */
+  boolean isSilent(TaskId task) {
+    SimulatedContainer container = containers.get(task);
+    return container != null && !container.hasListened();
+  }
+
+  /** Whether a task was created here and not removed. */
+  boolean has(TaskId task) {
+    return containers.containsKey(task);
+  }
+
   /** The tasks that run, in order of creation. */
   public List<TaskId> runningTasks() {
     return containers.values().stream()

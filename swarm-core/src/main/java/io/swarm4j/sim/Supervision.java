@@ -36,6 +36,7 @@ final class Supervision {
   private final Set<TaskId> unguarded = new HashSet<>();
 
   private final WireRules wire;
+  private final Claims claims;
   private @Nullable InvariantViolation violation;
   private long newest;
 
@@ -43,6 +44,7 @@ final class Supervision {
     this.cluster = cluster;
     this.enabled = options.supervised();
     this.wire = new WireRules(cluster, this::breach);
+    this.claims = new Claims(cluster, this::breach);
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(options.parts().invariants());
   }
@@ -88,6 +90,7 @@ final class Supervision {
         for (Invariant invariant : invariants) {
           invariant.check(commit, text -> breach(invariant.name(), text));
         }
+        claims.check(commit);
       }
     } else if (enabled) {
       compare(machine, commit);
@@ -151,6 +154,13 @@ final class Supervision {
         .forEach(task -> unguarded.remove(task.id()));
     if (enabled) {
       wire.arriving(machine, message);
+    }
+  }
+
+  /** A node has its first session since it was started. */
+  void registered() {
+    if (enabled && cluster.leader() != null) {
+      claims.checkAll(cluster.view());
     }
   }
 
