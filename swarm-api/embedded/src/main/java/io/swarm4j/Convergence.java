@@ -23,9 +23,10 @@ public sealed interface Convergence {
   }
 
   /**
-   * The service is what its spec says: all wanted tasks run the current spec, answer at their
-   * published ports, and have done so for a moment. Tasks that have completed, and that the restart
-   * policy does not restart, need not run.
+   * The service is what its spec says: all wanted tasks run the current spec on connected nodes,
+   * are ready, listen on their declared ports and have stayed; its ports are open, and its name
+   * resolves. Tasks that have completed, and that the restart policy does not restart, need not
+   * run.
    *
    * @param service the service
    * @param tasks number of running tasks; for a job, of completed tasks in its last run
@@ -52,7 +53,7 @@ public sealed interface Convergence {
 
   /**
    * The swarm does nothing more until you change the service: too many tasks failed in an update,
-   * or all restart attempts are used.
+   * all restart attempts are used, or a service that it depends on has failed for good.
    */
   record Paused(Service service, String why, List<Problem> problems) implements Convergence {
 
@@ -90,7 +91,10 @@ public sealed interface Convergence {
     }
   }
 
-  /** The service did not converge in time; {@code problems} says why. */
+  /**
+   * The service did not converge in time; {@code problems} says why. If all that is left waits for
+   * a paused node, this comes at once.
+   */
   record TimedOut(Duration waited, int running, int wanted, List<Problem> problems)
       implements Convergence {
 

@@ -3,14 +3,15 @@ package io.swarm4j;
 import java.util.List;
 
 /**
- * The number of tasks of a service in each condition, and its published ports that are not open.
+ * The number of tasks of a service in each condition, and its ports that are not open.
  *
  * @param wanted tasks that its spec asks for now
  * @param running running tasks, also unready ones and those on unreachable nodes
- * @param ready tasks that get traffic
+ * @param ready tasks that are ready and listen on their declared ports, on nodes that are
+ *     connected; one in a crash loop counts once it has stayed
  * @param starting tasks that are starting
  * @param unhealthy tasks with too many failed health checks in a row
- * @param ports published ports that are not open on some node
+ * @param ports published ports, and ports of its virtual addresses, that are not open
  */
 public record ServiceHealth(
     int wanted, int running, int ready, int starting, int unhealthy, List<PortProblem> ports) {
@@ -25,8 +26,8 @@ public record ServiceHealth(
     this(wanted, running, ready, starting, unhealthy, List.of());
   }
 
-  /** Whether as many tasks as wanted may get traffic. */
+  /** Whether as many tasks as wanted are ready, and all its ports are open. */
   public boolean isComplete() {
-    return ready >= wanted;
+    return ready >= wanted && ports.isEmpty();
   }
 }

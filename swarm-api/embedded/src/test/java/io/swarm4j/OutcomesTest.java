@@ -170,8 +170,8 @@ class OutcomesTest {
 
     assertThat(outcome(ServiceSpec.of("web", "web"), ofSeconds(10)))
         .asString()
-        .startsWith("web: 0 of 1 running after 10 s; web.1 is waiting: no node can run it: ")
-        .contains("m1 is paused", "w1 is paused", "w2 is drained");
+        .startsWith("web: 0 of 1 running after 0 ")
+        .contains("m1 is paused", "w1 is paused", "w2 is drained", "the paused nodes m1, w1");
   }
 
   @Test

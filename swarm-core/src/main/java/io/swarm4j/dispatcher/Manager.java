@@ -24,6 +24,8 @@ public final class Manager {
   private final Dispatcher dispatcher;
   private final ControlLoop control;
   private volatile boolean leading;
+  private volatile CompletableFuture<@Nullable Void> begun =
+      CompletableFuture.completedFuture(null);
 
   /**
    * Puts a manager together; {@link #open} lets it begin.
@@ -72,6 +74,14 @@ public final class Manager {
   }
 
   /**
+   * Whether it leads, and the first changes of its leadership are committed. Until then the state
+   * lists nodes as connected that were so to an earlier leader. Any thread.
+   */
+  public boolean isEstablished() {
+    return leading && begun.isDone();
+  }
+
+  /**
    * Ends all components, so that nothing more is written. Any thread.
    *
    * @return completes on the loop once all that was written is committed, or has failed
@@ -116,7 +126,11 @@ public final class Manager {
   private final class Leadership implements Store.Leadership {
     @Override
     public void gained() {
+      CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
+      begun = first;
       leading = true;
+      loop.execute(
+          () -> control.offer(tx -> {}).whenComplete((done, lost) -> first.complete(null)));
     }
 
     @Override

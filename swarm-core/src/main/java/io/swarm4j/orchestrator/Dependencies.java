@@ -26,12 +26,16 @@ final class Dependencies {
   /** The first dependency of a spec that is not satisfied; null if all are. */
   static @Nullable Dependency unmet(State state, ServiceSpec spec) {
     for (Dependency dependency : spec.task().dependsOn()) {
-      Service service = state.serviceNamed(dependency.service());
-      if (service == null || !isMet(state, service, dependency.condition())) {
+      if (!isMet(state, dependency)) {
         return dependency;
       }
     }
     return null;
+  }
+
+  static boolean isMet(State state, Dependency dependency) {
+    Service service = state.serviceNamed(dependency.service());
+    return service != null && isMet(state, service, dependency.condition());
   }
 
   private static boolean isMet(

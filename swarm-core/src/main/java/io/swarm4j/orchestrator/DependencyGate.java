@@ -49,6 +49,11 @@ public final class DependencyGate implements Reconciler {
   /** The tasks of a dependent that wait, and the names under which it is indexed. */
   private record Waiting(Set<TaskId> tasks, List<String> names) {}
 
+  /** Whether the tasks that have this dependency may start, as far as it goes. */
+  public static boolean isMet(State state, Dependency dependency) {
+    return Dependencies.isMet(state, dependency);
+  }
+
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;

@@ -116,13 +116,11 @@ public final class Host implements AutoCloseable {
     return stackWarnings;
   }
 
-  /** Published ports of one service that are not open where they shall be. */
+  /** Ports of one service that are not open where they shall be. */
   public List<PortProblem> portProblems(Service service) {
-    return service.spec().endpoint().ports().isEmpty()
-        ? List.of()
-        : network.portProblems().stream()
-            .filter(problem -> problem.service().equals(service.name()))
-            .toList();
+    return network.portProblems().stream()
+        .filter(problem -> problem.service().equals(service.name()))
+        .toList();
   }
 
   /**

@@ -43,6 +43,14 @@ public interface StateAccess {
     return CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * Whether a leader vouches for what {@link #known} says of nodes. Between two leaders, the state
+   * lists nodes as connected that were so to the earlier one.
+   */
+  default boolean isLed() {
+    return true;
+  }
+
   /** New ids; only inside a request, which runs on a manager's loop. */
   default Ids ids() {
     return manager().control().ids();

@@ -74,6 +74,16 @@ public record NodesApi(Host engine) implements Nodes {
     if (!engine.nodes().haltNode(id)) {
       throw new NotFoundException("node " + node + " does not run in this JVM");
     }
+    // The managers see the broken connection a moment later; calls that follow must not overtake
+    // it.
+    engine
+        .watches()
+        .await(
+            view -> {
+              Node halted = view.node(id);
+              return halted == null || halted.status().state() != Node.NodeState.READY;
+            },
+            JOIN_LIMIT);
   }
 
   @Override

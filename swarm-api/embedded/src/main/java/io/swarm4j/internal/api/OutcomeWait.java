@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * changes, and when time alone may have decided; runs on the loop for watchers.
  */
 final class OutcomeWait {
-  /** How soon ports that are not open are looked at again. */
-  private static final Duration PORTS_AGAIN = Duration.ofMillis(200);
+  /** How soon closed ports, or the lack of a leader, are looked at again. */
+  private static final Duration AGAIN = Duration.ofMillis(200);
 
   private final Host host;
   private final Loop loop;
@@ -43,11 +43,16 @@ final class OutcomeWait {
   private Timer next = Timer.NONE;
   private boolean confirming;
   private boolean late;
+  private final Instant begun;
+
+  /** Whether one of the services depends on others, whose changes then matter, too. */
+  private volatile boolean dependent;
 
   private OutcomeWait(Host host, List<ServiceId> services, Duration timeout, Duration steady) {
     this.host = host;
     this.loop = host.watches().loop();
     this.services = services;
+    this.begun = loop.now();
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
   }
@@ -90,7 +95,8 @@ final class OutcomeWait {
   }
 
   private boolean matters(Change change) {
-    return change.latest() instanceof Node
+    return dependent
+        || change.latest() instanceof Node
         || (change.latest() instanceof Task task && services.contains(task.serviceId()))
         || (change.latest() instanceof Service service && services.contains(service.id()));
   }
@@ -116,6 +122,10 @@ final class OutcomeWait {
       return;
     }
     View view = host.known();
+    dependent =
+        services.stream()
+            .map(view::service)
+            .anyMatch(service -> service != null && !service.spec().task().dependsOn().isEmpty());
     if (outcomes(view) != null) {
       confirming = true;
       host.network()
@@ -124,7 +134,7 @@ final class OutcomeWait {
       return;
     }
     next.cancel();
-    Duration wait = untilNext(view);
+    Duration wait = host.state().isLed() ? untilNext(view) : AGAIN;
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::look);
   }
 
@@ -142,15 +152,26 @@ final class OutcomeWait {
   }
 
   private @Nullable Map<ServiceId, Convergence> outcomes(View view) {
+    if (!host.state().isLed()) {
+      return null;
+    }
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
       Convergence outcome = present(view, id).judge(id);
       if (outcome == null) {
         return null;
       }
-      outcomes.put(id, outcome);
+      outcomes.put(id, withTime(outcome));
     }
     return outcomes;
+  }
+
+  /** A wait that ends early for a paused node tells how long it took. */
+  private Convergence withTime(Convergence outcome) {
+    return outcome instanceof Convergence.TimedOut early
+        ? new Convergence.TimedOut(
+            Duration.between(begun, loop.now()), early.running(), early.wanted(), early.problems())
+        : outcome;
   }
 
   /** How long nothing but a change of the state can bring an outcome; null for ever. */
@@ -162,7 +183,7 @@ final class OutcomeWait {
       if (due.isBefore(Instant.MAX)) {
         waits.add(Duration.between(present.now(), due));
       } else if (!present.ports().isEmpty()) {
-        waits.add(PORTS_AGAIN);
+        waits.add(AGAIN);
       }
     }
     return waits.stream().min(Duration::compareTo).orElse(null);
@@ -177,8 +198,9 @@ final class OutcomeWait {
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
       Convergences present = present(view, id);
-      Convergence outcome = present.judge(id);
-      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : outcome);
+      Convergence outcome =
+          host.state().isLed() ? present.judge(id) : present.leaderless(id, timeout);
+      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : withTime(outcome));
     }
     result.complete(outcomes);
   }

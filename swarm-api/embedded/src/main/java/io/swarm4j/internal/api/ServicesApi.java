@@ -12,7 +12,6 @@ import io.swarm4j.Services;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
-import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.plan.DryRun;
 import io.swarm4j.model.Check;
@@ -355,7 +354,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   @Override
   public ServiceHealth health(String service) {
     Service found = get(service);
-    return Convergences.health(engine.view(), found, engine.portProblems(found));
+    return engine.present(engine.view(), found, Tally.MOMENT).health(found);
   }
 
   @Override

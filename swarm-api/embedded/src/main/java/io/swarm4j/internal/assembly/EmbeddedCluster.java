@@ -337,6 +337,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   @Override
+  public boolean isLed() {
+    return manager().isEstablished();
+  }
+
+  @Override
   public Manager manager() {
     for (ManagerAssembly member : members) {
       if (member.manager().isLeading()) {

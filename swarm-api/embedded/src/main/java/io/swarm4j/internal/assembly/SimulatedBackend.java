@@ -66,6 +66,12 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   }
 
   @Override
+  public boolean isLed() {
+    Manager leader = cluster.leader();
+    return leader != null && leader.isEstablished();
+  }
+
+  @Override
   public View known() {
     return cluster.view();
   }
@@ -102,7 +108,7 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
     if (cluster.view().node(id) == null) {
       cluster.forget(machine);
     } else {
-      cluster.powerOff(machine, false);
+      cluster.halt(machine);
     }
     return true;
   }

@@ -17,9 +17,11 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +47,10 @@ public record Convergences(
     if (service == null || service.isRemoved()) {
       return new Convergence.Removed();
     }
+    Verdict blocked = blocked(service);
+    if (blocked != null) {
+      return blocked.outcome();
+    }
     if (service.spec().mode().isJob()) {
       return judgeJob(service).outcome();
     }
@@ -60,8 +66,14 @@ public record Convergences(
     if (update == null || update.state() == UpdateStatus.State.COMPLETED) {
       return Tally.isChanging(view, service);
     }
-    return update.state() == UpdateStatus.State.UPDATING
-        || update.state() == UpdateStatus.State.ROLLBACK_STARTED;
+    return isRollingOut(service);
+  }
+
+  static boolean isRollingOut(Service service) {
+    UpdateStatus update = service.updateStatus();
+    return update != null
+        && (update.state() == UpdateStatus.State.UPDATING
+            || update.state() == UpdateStatus.State.ROLLBACK_STARTED);
   }
 
   /**
@@ -79,6 +91,29 @@ public record Convergences(
     return tally.isReached(service) && tally.steadyAt().isAfter(now)
         ? tally.steadyAt()
         : Instant.MAX;
+  }
+
+  /** The verdict on a service that waits for what only its users can bring about; else null. */
+  private @Nullable Verdict blocked(Service service) {
+    if (ServiceWrites.isPaused(service)) {
+      return null; // it has a cause of its own
+    }
+    String failed = Blockers.failedDependency(view, service);
+    if (!failed.isEmpty()) {
+      return stopped(service, failed, service.meta().updatedAt());
+    }
+    String paused = Blockers.pausedNodes(view, service);
+    if (paused.isEmpty()) {
+      return null;
+    }
+    List<Problem> problems = new ArrayList<>(problems(service));
+    problems.add(new Problem(null, service.name(), TaskState.PENDING, null, paused));
+    Tally tally = Tally.of(view, service, steady);
+    return new Verdict(
+        Standing.STOPPED,
+        paused,
+        service.meta().updatedAt(),
+        new Convergence.TimedOut(Duration.ZERO, tally.running(), tally.wanted(), problems));
   }
 
   private Verdict judge(Service service, Tally tally) {
@@ -129,7 +164,7 @@ public record Convergences(
         Standing.STOPPED, why, since, new Convergence.Paused(service, why, problems(service)));
   }
 
-  private static String givenUp(Service service) {
+  static String givenUp(Service service) {
     RestartPolicy policy = service.spec().task().effectiveRestart();
     String cause =
         policy.condition() == RestartCondition.NONE
@@ -199,6 +234,17 @@ public record Convergences(
         account.problems().isEmpty() ? List.of(undecided(account)) : account.problems());
   }
 
+  /** The same while no leader vouches for the state. */
+  public Convergence leaderless(ServiceId id, Duration waited) {
+    Service service = view.service(id);
+    if (service == null || service.isRemoved()) {
+      return new Convergence.Removed();
+    }
+    Problem problem =
+        new Problem(null, service.name(), TaskState.RUNNING, null, "no manager leads the swarm");
+    return new Convergence.TimedOut(waited, 0, Tally.wanted(view, service), List.of(problem));
+  }
+
   /** Never is nothing said: what goes on may be no single task's doing. */
   private static Problem undecided(ServiceAccount account) {
     return new Problem(null, account.service().name(), TaskState.RUNNING, null, account.doing());
@@ -208,7 +254,10 @@ public record Convergences(
   public ServiceAccount account(Service service) {
     boolean job = service.spec().mode().isJob();
     Tally tally = Tally.of(view, service, steady);
-    Verdict verdict = job ? judgeJob(service) : judge(service, tally);
+    Verdict verdict = blocked(service);
+    if (verdict == null) {
+      verdict = job ? judgeJob(service) : judge(service, tally);
+    }
     return new ServiceAccount(
         service,
         verdict.standing(),
@@ -222,7 +271,8 @@ public record Convergences(
             : problems(service));
   }
 
-  public static ServiceHealth health(View view, Service service, List<PortProblem> ports) {
+  /** Counts the tasks of a service by their condition. */
+  public ServiceHealth health(Service service) {
     int running = 0;
     int ready = 0;
     int starting = 0;
@@ -231,7 +281,10 @@ public record Convergences(
       TaskHealth health = task.status().health();
       if (task.isDesiredAlive() && !task.state().isTerminal()) {
         running += task.state() == TaskState.RUNNING ? 1 : 0;
-        ready += task.status().isReady() ? 1 : 0;
+        ready +=
+            Tally.serves(view, task) && !Tally.isInCrashLoop(view, service, task.slot(), now)
+                ? 1
+                : 0;
         starting += task.state().isBefore(TaskState.RUNNING) ? 1 : 0;
         unhealthy += health != null && health.state() == TaskHealth.State.UNHEALTHY ? 1 : 0;
       }

@@ -37,6 +37,9 @@ public record Tally(
    */
   public static final Duration MOMENT = Duration.ofMillis(300);
 
+  /** Tasks that end after a longer life than this are in no crash loop. */
+  private static final Duration LONG_LIFE = Duration.ofMinutes(5);
+
   private static final Comparator<Task> OLDEST_FIRST = Comparator.comparingLong(Task::generation);
 
   /**
@@ -84,7 +87,7 @@ public record Tally(
       tasks.sort(OLDEST_FIRST);
       Task newest = tasks.get(tasks.size() - 1);
       if (newest.isDesiredAlive()) {
-        proven = latest(proven, provenAt(service, tasks, steady));
+        proven = latest(proven, provenAt(view, service, tasks, steady));
       } else if (newest.desiredState() == TaskState.SHUTDOWN
           && endedByItself(newest)
           && isWanted(view, service, slot)) {
@@ -99,27 +102,43 @@ public record Tally(
   }
 
   /**
-   * A task that follows one that has failed counts once it has lived longer than that one did, or
-   * for as long as roll-outs watch a new task: in a crash loop, some task runs most of the time.
+   * When the newest task of a slot has stayed: in a crash loop, some task runs most of the time.
+   * After a crash it has to live longer than the task before it did, or for as long as roll-outs
+   * watch a new task. After two in a row only the first counts, unless that life was long.
    */
-  private static Instant provenAt(Service service, List<Task> slot, Duration steady) {
-    if (steady.isZero() || slot.size() < 2) {
+  static Instant provenAt(View view, Service service, List<Task> slot, Duration steady) {
+    int newest = slot.size() - 1;
+    if (steady.isZero() || !hasCrashed(view, service, slot, newest - 1)) {
       return Instant.MIN;
     }
-    Task newest = slot.get(slot.size() - 1);
-    Task failed = slot.get(slot.size() - 2);
-    if (failed.state() != TaskState.FAILED
-        || !endedByItself(failed)
-        || failed.specVersion() != newest.specVersion()) {
-      return Instant.MIN;
-    }
+    Task failed = slot.get(newest - 1);
     Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
-    if (slot.size() > 2) {
+    boolean again = hasCrashed(view, service, slot, newest - 2);
+    if (again) {
       life = life.minus(service.spec().task().effectiveRestart().delay()); // it began with a wait
     }
     Duration watched = service.spec().effectiveUpdate().monitor();
-    Duration proof = life.compareTo(watched) < 0 ? life : watched;
-    return newest.meta().updatedAt().plus(steady).plus(proof.isNegative() ? Duration.ZERO : proof);
+    boolean loops = again && life.compareTo(LONG_LIFE) < 0;
+    Duration proof = loops || life.compareTo(watched) < 0 ? life : watched;
+    Instant started = slot.get(newest).meta().updatedAt();
+    return started.plus(steady).plus(proof.isNegative() ? Duration.ZERO : proof);
+  }
+
+  /** Whether the newest task of a slot follows two crashes in a row, and has yet to stay. */
+  static boolean isInCrashLoop(View view, Service service, SlotKey key, Instant now) {
+    List<Task> slot = view.tasksIn(service.id(), key);
+    slot.sort(OLDEST_FIRST);
+    return hasCrashed(view, service, slot, slot.size() - 3)
+        && provenAt(view, service, slot, MOMENT).isAfter(now);
+  }
+
+  /** Whether the task at an index of its slot ran the present release and ended by itself. */
+  private static boolean hasCrashed(View view, Service service, List<Task> slot, int index) {
+    Task task = index < 0 ? null : slot.get(index);
+    return task != null
+        && task.state() != TaskState.REJECTED
+        && endedByItself(task)
+        && !OutdatedTasks.isOutdated(view, service, task);
   }
 
   private static Instant latest(Instant one, Instant other) {
@@ -135,12 +154,15 @@ public record Tally(
         : heard.plus(steady);
   }
 
-  /** Whether a task runs as the present spec wants it, as far as this leader has heard. */
+  /** Whether a task serves as the present spec wants it. */
   static boolean runs(View view, Service service, Task task) {
+    return serves(view, task) && !OutdatedTasks.isOutdated(view, service, task);
+  }
+
+  /** Whether a task serves; only a node that is connected can vouch for that. */
+  static boolean serves(View view, Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    return task.status().isReady()
-        && (node == null || node.status().state() != NodeState.UNKNOWN)
-        && !OutdatedTasks.isOutdated(view, service, task);
+    return task.status().isServing() && node != null && node.status().state() == NodeState.READY;
   }
 
   /** Whether nobody has ended a task, nor was it lost with its node. */

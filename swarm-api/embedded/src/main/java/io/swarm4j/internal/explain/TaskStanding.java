@@ -32,7 +32,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     Set<String> problems = new LinkedHashSet<>(); // the same may be known twice
     problems.add(Relocation.remark(view, task));
     problems.add(VolumeHomes.awayFromData(view, task));
-    if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isReady()) {
+    if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isServing()) {
       problems.add(waits.cause(task));
     }
     problems.removeIf(text -> text.isEmpty() || text.equals(task.status().message()));
@@ -82,7 +82,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
       return "the swarm waits to hear from " + node.hostname();
     } else if (!task.isDesiredAlive()) {
       return node == null ? "the swarm is removing it" : node.hostname() + " is stopping it";
-    } else if (task.status().isReady()) {
+    } else if (task.status().isServing()) {
       Service service = view.service(task.serviceId());
       return service == null || Tally.runs(view, service, task)
           ? "nothing is left to do"

@@ -70,12 +70,13 @@ public final class Troubles {
         failed = task;
       }
     }
+    proven = proven && !Tally.provenAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
       add(failed, WaitReasons.error(failed.status()));
     }
     for (Task task : tasks) {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
-        if (!task.status().isReady()) {
+        if (!task.status().isServing()) {
           add(task, waits.of(task));
         } else if (!Tally.runs(view, service, task)) {
           add(task, superseded(task));
@@ -89,8 +90,14 @@ public final class Troubles {
 
   private String superseded(Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    return node != null && node.status().state() == Node.NodeState.UNKNOWN
-        ? "its node " + node.hostname() + " has not reported yet"
+    if (node != null && node.status().state() != Node.NodeState.READY) {
+      boolean unknown = node.status().state() == Node.NodeState.UNKNOWN;
+      return "its node "
+          + node.hostname()
+          + (unknown ? " has not reported yet" : " is not connected");
+    }
+    return node != null && task.slot() instanceof SlotKey.OnNode && Blockers.isPaused(node)
+        ? "it keeps its old spec while node " + node.hostname() + " is paused; make the node active"
         : "it will be replaced by a task with the current spec";
   }
 

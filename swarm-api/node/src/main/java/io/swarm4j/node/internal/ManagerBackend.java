@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -35,6 +36,7 @@ record ManagerBackend(
     Forwarder forwarder,
     LeaderStreams leaderStreams,
     AuditCalls audits,
+    BooleanSupplier connected,
     Waiting waiting)
     implements StateAccess, NodeAccess {
   @Override
@@ -51,6 +53,18 @@ record ManagerBackend(
   @Override
   public CompletionStage<?> caughtUp() {
     return part.caughtUp(); // a leader may have been replaced without knowing it yet
+  }
+
+  /** A follower knows that its copy is past if that lists this node as connected, and it is not. */
+  @Override
+  public boolean isLed() {
+    if (manager().isLeading()) {
+      return manager().isEstablished();
+    }
+    Node self = known().node(part.id());
+    return connected.getAsBoolean()
+        || self == null
+        || self.status().state() != Node.NodeState.READY;
   }
 
   @Override

@@ -63,6 +63,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -266,7 +267,7 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** The facade's access to this manager; once, after {@link #listen}. */
-  ManagerBackend backend(Runtime runtime, ManagerClient client) {
+  ManagerBackend backend(Runtime runtime, ManagerClient client, BooleanSupplier connected) {
     resources.own(reads); // closed first: its readers wait for the manager's loop
     return new ManagerBackend(
         this,
@@ -274,6 +275,7 @@ public final class ManagerPart implements AutoCloseable {
         assembly.forwardOver(new GrpcLeaderLink(calls), settings.time().newChance()),
         new LeaderStreams(client, this::leader),
         new AuditCalls(client, self, () -> audit.part(settings.hostname())),
+        connected,
         new Waiting(settings.time()));
   }
 

@@ -265,7 +265,7 @@ public final class MemberNode implements AutoCloseable {
       throw failed;
     }
     manager = part;
-    ManagerBackend backend = part.backend(runtime, client);
+    ManagerBackend backend = part.backend(runtime, client, () -> agent.hasSession());
     host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
     followOnceCaughtUp(part);
     return part;

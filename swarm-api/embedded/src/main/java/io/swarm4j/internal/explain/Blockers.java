@@ -1,0 +1,125 @@
+package io.swarm4j.internal.explain;
+
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.orchestrator.DependencyGate;
+import io.swarm4j.orchestrator.OutdatedTasks;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds what keeps a service from converging until its users act, outside the service itself. */
+final class Blockers {
+  private Blockers() {}
+
+  /** Why tasks wait for a service that has failed for good; empty if they do not. */
+  static String failedDependency(View view, Service service) {
+    return service.spec().task().dependsOn().isEmpty()
+        ? ""
+        : failedDependency(view, service, new HashSet<>());
+  }
+
+  private static String failedDependency(View view, Service service, Set<ServiceId> seen) {
+    if (!seen.add(service.id())) {
+      return "";
+    }
+    for (Dependency dependency : service.spec().task().dependsOn()) {
+      Service other = view.serviceNamed(dependency.service());
+      String failure = other == null ? "" : failure(view, other, seen);
+      if (!failure.isEmpty() && !DependencyGate.isMet(view, dependency) && waits(view, service)) {
+        return "it depends on " + dependency.service() + ": " + failure;
+      }
+    }
+    return "";
+  }
+
+  private static boolean waits(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .anyMatch(task -> task.desiredState() == TaskState.READY);
+  }
+
+  private static String failure(View view, Service service, Set<ServiceId> seen) {
+    JobStatus job = service.job();
+    JobRun last = job == null || job.specVersion() != service.specVersion() ? null : job.latest();
+    if (last != null
+        && last.state() != JobRun.State.RUNNING
+        && last.state() != JobRun.State.COMPLETED
+        && service.spec().effectiveJob().schedule() == null) {
+      return "run " + last.iteration() + " failed, " + last.message();
+    }
+    if (ServiceWrites.isPaused(service)) {
+      return "its update is paused";
+    }
+    if (!service.spec().mode().isJob()
+        && !Tally.isChanging(view, service)
+        && Tally.of(view, service, Duration.ZERO).isGivenUp()) {
+      return Convergences.givenUp(service);
+    }
+    String paused = pausedNodes(view, service);
+    return paused.isEmpty() ? failedDependency(view, service, seen) : paused;
+  }
+
+  /** Why all that is left to do waits for paused nodes; empty if it does not. */
+  static String pausedNodes(View view, Service service) {
+    Set<String> paused = new TreeSet<>();
+    for (Node node : view.nodes()) {
+      if (isPaused(node) && service.spec().task().placement().allows(node)) {
+        paused.add(node.hostname());
+      }
+    }
+    if (paused.isEmpty()) {
+      return "";
+    }
+    boolean others =
+        view.nodes().stream()
+            .filter(node -> node.spec().availability() == Availability.ACTIVE)
+            .anyMatch(service.spec().task().placement()::allows);
+    boolean global = service.spec().mode().isGlobal();
+    if (others && (!global || Convergences.isRollingOut(service))) {
+      return "";
+    }
+    List<Task> behind = behind(view, service);
+    boolean nowhere =
+        global && !others && !service.spec().mode().isJob() && Tally.wanted(view, service) == 0;
+    if (behind.isEmpty()
+        ? !nowhere
+        : !behind.stream().allMatch(task -> isStuck(view, service, task))) {
+      return "";
+    }
+    return "it waits for the paused "
+        + (paused.size() == 1 ? "node " : "nodes ")
+        + String.join(", ", paused);
+  }
+
+  private static List<Task> behind(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
+        .filter(task -> !Tally.runs(view, service, task))
+        .toList();
+  }
+
+  /** Whether a task, or the one that is to replace it, needs a node that takes new tasks. */
+  private static boolean isStuck(View view, Service service, Task task) {
+    Node own = task.slot() instanceof SlotKey.OnNode on ? view.node(on.node()) : null;
+    return (own == null || isPaused(own))
+        && (task.status().reason() instanceof Reason.NoSuitableNode
+            || (!service.spec().mode().isJob() && OutdatedTasks.isOutdated(view, service, task)));
+  }
+
+  static boolean isPaused(Node node) {
+    return node.spec().availability() == Availability.PAUSE && !node.mustBeEmpty();
+  }
+}
