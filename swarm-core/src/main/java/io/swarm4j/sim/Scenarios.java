@@ -51,6 +51,7 @@ public final class Scenarios {
         rescheduleStorm(),
         addressExhaustion(),
         roleChanges(),
+        convergence(),
         forwarded(anything()),
         forwarded(operations()));
   }
@@ -390,6 +391,15 @@ public final class Scenarios {
         "drains, changed labels, rebalancing and lost nodes at the same time, during updates",
         realistic(),
         (plan, chance) -> new MovesStory(plan, chance).write());
+  }
+
+  /** What makes a service look done before it is. */
+  public static Scenario convergence() {
+    return new Scenario(
+        "convergence",
+        "slow starts, crash loops and fixed addresses, while workers are shut down and halted",
+        swarm -> ConvergenceStory.images(realistic().apply(swarm)),
+        (plan, chance) -> new ConvergenceStory(plan, chance).write());
   }
 
   static void anyStep(Plan plan, Duration at, Chance chance, int number) {

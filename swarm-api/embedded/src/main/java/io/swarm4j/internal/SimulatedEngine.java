@@ -1,10 +1,15 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.Convergence;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.assembly.Components;
+import io.swarm4j.internal.explain.Convergences;
+import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.allocator.AllocationCheck;
@@ -16,7 +21,9 @@ import io.swarm4j.sim.Invariant;
 import io.swarm4j.sim.SimulatedParts;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,6 +61,14 @@ public final class SimulatedEngine implements SimulatedParts {
       }
     }
     return wrong;
+  }
+
+  @Override
+  public boolean isConverged(View view, Service service, Instant now) {
+    return new Convergences(
+                view, List.of(), new PlacementModels(PlacementOptions.DEFAULT), now, Tally.MOMENT)
+            .judge(service.id())
+        instanceof Convergence.Converged;
   }
 
   @Override

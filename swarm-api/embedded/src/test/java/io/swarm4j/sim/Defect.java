@@ -1,5 +1,6 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.Node;
@@ -29,8 +30,12 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 
@@ -317,13 +322,103 @@ enum Defect {
           ? Sabotaged.of(component).seeing(Defect::recovered)
           : component;
     }
+  },
+
+  /** The last status of a task counts though its node is not connected. */
+  TRUSTS_A_DISCONNECTED_NODE(Claims.AWAIT) {
+    @Override
+    boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
+      return allTasks(view, service, task -> task.status().isServing() && isOld(task, now));
+    }
+  },
+
+  /** What ran in an earlier life of a node counts once the node is back. */
+  TRUSTS_AN_EARLIER_LIFE(Claims.AWAIT) {
+    @Override
+    ToManager message(ToManager message) {
+      return message instanceof ToManager.Register hello
+          ? new ToManager.Register(hello.node(), hello.description(), hello.address())
+          : message;
+    }
+  },
+
+  /** A node that shuts down does not say which tasks it has ended. */
+  SHUTS_DOWN_IN_SILENCE(ConvergenceStory.CLOSED) {
+    @Override
+    ToManager message(ToManager message) {
+      return message instanceof ToManager.Unfit unfit
+          ? new ToManager.Unfit(unfit.node(), unfit.why())
+          : message;
+    }
+  },
+
+  /** A task counts before it listens. */
+  TRUSTS_A_CLOSED_PORT(Claims.AWAIT) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(new Meddler((task, tx) -> listening(task, TaskState.RUNNING)));
+    }
+  },
+
+  /** A task counts after a moment, however often those before it have crashed. */
+  TRUSTS_A_CRASH_LOOP(ConvergenceStory.CRASHES) {
+    @Override
+    boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
+      return sound.isConverged(view, service, now.plus(Duration.ofHours(1)));
+    }
+  },
+
+  /** An update is completed by tasks that wait for a node. */
+  COMPLETES_AN_UPDATE_WITHOUT_A_TASK(Claims.UPDATE) {
+    @Override
+    Reconciler sabotage(Reconciler component) {
+      return component instanceof Updater
+          ? Sabotaged.of(component).seeing(Defect::placed)
+          : component;
+    }
+  },
+
+  /** With start-first, the old task ends as soon as the new one has started. */
+  ENDS_THE_OLD_TASK_TOO_EARLY(Claims.HANDOVER) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(new Meddler((task, tx) -> listening(task, TaskState.STARTING)));
+    }
+  },
+
+  /** A global service leaves its old nodes before it runs on the new ones. */
+  MOVES_A_GLOBAL_SERVICE_AT_ONCE(Claims.HANDOVER) {
+    @Override
+    Reconciler sabotage(Reconciler component) {
+      return component instanceof ServiceOrchestrator
+          ? Sabotaged.of(component).seeing(Defect::hasty)
+          : component;
+    }
+  },
+
+  /** An update waits for ever for the address that the old task has. */
+  WAITS_FOR_ITS_OWN_ADDRESS("converge within a bound") {
+    @Override
+    Reconciler sabotage(Reconciler component) {
+      return component instanceof RestartSupervisor
+          ? Sabotaged.of(component).seeing(Defect::needingNoAddress)
+          : component;
+    }
   };
 
   private final Scenario scenario;
   private final long firstSeed;
+  private final String rule;
 
   Defect() {
     this(Scenarios.anything());
+  }
+
+  /** A mistake in what the swarm claims, which has to break the named rule. */
+  Defect(String rule) {
+    this.scenario = Scenarios.convergence();
+    this.firstSeed = 1;
+    this.rule = rule;
   }
 
   Defect(Scenario scenario) {
@@ -339,10 +434,20 @@ enum Defect {
   Defect(Scenario scenario, long firstSeed) {
     this.scenario = scenario;
     this.firstSeed = firstSeed;
+    this.rule = "";
   }
 
   Scenario scenario() {
     return scenario;
+  }
+
+  /** Part of the name of the invariant that finds it; empty if any may. */
+  String rule() {
+    return rule;
+  }
+
+  boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
+    return sound.isConverged(view, service, now);
   }
 
   long firstSeed() {
@@ -351,6 +456,10 @@ enum Defect {
 
   Reconciler sabotage(Reconciler component) {
     return component;
+  }
+
+  ToManager message(ToManager message) {
+    return message;
   }
 
   List<Reconciler> more() {
@@ -393,6 +502,16 @@ enum Defect {
       }
 
       @Override
+      public ToManager message(String machine, ToManager message) {
+        return Defect.this.message(message);
+      }
+
+      @Override
+      public boolean isConverged(View view, Service service, Instant now) {
+        return Defect.this.isConverged(sound, view, service, now);
+      }
+
+      @Override
       public List<Invariant> invariants() {
         return sound.invariants();
       }
@@ -403,6 +522,43 @@ enum Defect {
         return sound.inconsistencies(components.stream().map(Sabotaged::original).toList(), atRest);
       }
     };
+  }
+
+  private static boolean allTasks(View view, Service service, Predicate<Task> counts) {
+    return view.tasksOf(service.id()).stream()
+        .filter(Task::isDesiredAlive)
+        .allMatch(task -> counts.test(task) && !OutdatedTasks.isOutdated(view, service, task));
+  }
+
+  private static boolean isOld(Task task, Instant now) {
+    return task.meta().updatedAt().plusSeconds(60).isBefore(now);
+  }
+
+  private static Task listening(Task task, TaskState in) {
+    return task.state() == in && task.status().reason() instanceof Reason.AwaitingHealth
+        ? task.withStatus(task.status().withState(TaskState.RUNNING).because(null, ""))
+        : task;
+  }
+
+  private static StoreObject placed(StoreObject object) {
+    return object instanceof Task task
+            && task.status().reason() instanceof Reason.NoSuitableNode
+            && task.specVersion() > 1
+        ? task.withStatus(TaskStatus.of(TaskState.RUNNING, task.status().at(), "started"))
+        : object;
+  }
+
+  private static StoreObject hasty(StoreObject object) {
+    return object instanceof Service service
+        ? service.withSpec(
+            service.spec().withLabels(Map.of("swarm4j.moves.on-placement-change", "at-once")))
+        : object;
+  }
+
+  private static StoreObject needingNoAddress(StoreObject object) {
+    return object instanceof Task task && task.status().reason() instanceof Reason.Allocation lack
+        ? task.withStatus(task.status().because(new Reason.Allocation("other", lack.detail()), ""))
+        : object;
   }
 
   private static boolean isEnd(Change change) {

@@ -2,6 +2,8 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -14,12 +16,16 @@ class DefectsTest {
   @EnumSource(Defect.class)
   void aMistakeIsFoundWithinAThousandSeeds(Defect defect) {
     Simulation simulation = new Simulation(defect.engine(), defect.scenario());
+    Set<String> others = new TreeSet<>();
     for (long i = 0; i < MOST_SEEDS; i++) {
-      if (simulation.run(defect.firstSeed() + i).violation() != null) {
+      InvariantViolation found = simulation.run(defect.firstSeed() + i).violation();
+      if (found != null && found.invariant().contains(defect.rule())) {
         return;
+      } else if (found != null) {
+        others.add(found.invariant());
       }
     }
-    throw new AssertionError(defect + " was not found in " + MOST_SEEDS + " seeds");
+    throw new AssertionError(defect + " was not found in " + MOST_SEEDS + " seeds, only " + others);
   }
 
   @Test
