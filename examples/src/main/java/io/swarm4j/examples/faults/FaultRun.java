@@ -245,12 +245,15 @@ final class FaultRun implements AutoCloseable {
     isolate.on(leader);
     int before = ledger.count();
     clients.writeTo(other -> !other.equals(managers.get(leader - 1)));
-    long end = System.nanoTime() + RECOVERY.toNanos();
-    while (ledger.count() == before && System.nanoTime() < end) {
+    long begin = System.nanoTime();
+    while (ledger.count() == before && System.nanoTime() - begin < RECOVERY.toNanos()) {
       Thread.sleep(10);
     }
     if (ledger.count() == before) {
       ledger.violation("no write was confirmed while m" + leader + " was isolated");
+    } else {
+      log.accept(
+          "m" + leader + " was replaced after " + (System.nanoTime() - begin) / 1_000_000 + " ms");
     }
     Thread.sleep(millis);
     restore.on(leader);
