@@ -8,8 +8,10 @@ import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -27,6 +29,9 @@ public final class LeaderCalls implements AutoCloseable {
   /** Short, since a lost leader is replaced within about a second and writes wait for the next. */
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
+  /** How long a replaced leader may still answer a call; one that runs does so at once. */
+  private static final Duration GRACE = Duration.ofMillis(200);
+
   private static final double JITTER = 0.5;
 
   private final ManagerClient client;
@@ -35,6 +40,7 @@ public final class LeaderCalls implements AutoCloseable {
   private final Chance chance;
   private final Set<CompletableFuture<?>> underWay = ConcurrentHashMap.newKeySet();
   private final Set<Attempt<?, ?>> pausing = new LinkedHashSet<>(); // of the loop
+  private final Map<Attempt<?, ?>, HostPort> asking = new LinkedHashMap<>(); // of the loop
   private volatile boolean closed;
 
   /** Calls through {@code client}; pauses are kept on {@code loop}. */
@@ -67,10 +73,21 @@ public final class LeaderCalls implements AutoCloseable {
 
   /**
    * A manager leads now: calls that pause are made at once, to the one at {@code address} first.
+   * Calls that wait for another manager follow soon, since that one may be silent for good.
    */
   public void ledBy(String address) {
     managers.leads(address);
-    loop.execute(() -> List.copyOf(pausing).forEach(Attempt::round));
+    HostPort leader = HostPort.parse(address);
+    loop.execute(
+        () -> {
+          asking.forEach(
+              (attempt, asked) -> {
+                if (!asked.equals(leader)) {
+                  attempt.abandonSoon();
+                }
+              });
+          List.copyOf(pausing).forEach(Attempt::round);
+        });
   }
 
   public boolean isClosed() {
@@ -98,6 +115,7 @@ public final class LeaderCalls implements AutoCloseable {
     private final Set<HostPort> tried = new LinkedHashSet<>();
     private Duration pause = FIRST_PAUSE;
     private int rounds;
+    private int tries;
     private @Nullable Refusal last;
 
     /** Whether a manager was asked in this round that may answer later. */
@@ -132,9 +150,26 @@ public final class LeaderCalls implements AutoCloseable {
         return;
       }
       HostPort asked = target;
+      int present = ++tries;
+      asking.put(this, asked);
       client
           .call(asked, method, request, ONE_TRY)
-          .whenComplete((value, failure) -> loop.execute(() -> answered(asked, value, failure)));
+          .whenComplete(
+              (value, failure) ->
+                  loop.execute(() -> end(present, () -> answered(asked, value, failure))));
+    }
+
+    /** Treats the present try as timed out, unless it is answered first. */
+    void abandonSoon() {
+      int present = tries;
+      loop.schedule(GRACE, () -> end(present, this::round));
+    }
+
+    /** Each try ends once: by its answer, or by being abandoned. */
+    private void end(int which, Runnable then) {
+      if (which == tries && asking.remove(this) != null) {
+        then.run();
+      }
     }
 
     private void answered(HostPort asked, @Nullable A value, @Nullable Throwable failure) {

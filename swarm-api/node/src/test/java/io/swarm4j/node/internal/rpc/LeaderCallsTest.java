@@ -1,19 +1,26 @@
 package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.LeaveRequest;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LeaderCallsTest {
   private final AtomicInteger tries = new AtomicInteger();
@@ -55,6 +62,35 @@ class LeaderCallsTest {
 
     assertThat(tries.get()).isGreaterThan(before);
     assertThat(underWay).isNotDone();
+  }
+
+  @Test
+  @Timeout(60)
+  void aCallToASilentLeaderMovesToItsSuccessor() throws IOException {
+    SslContext tls = GrpcSslContexts.forClient().build();
+    try (ServerSocket silent = listen();
+        ServerSocket successor = listen();
+        ManagerClient real = new ManagerClient(() -> tls, connections, "x")) {
+      KnownManagers known = new KnownManagers(List.of(address(silent)), news -> {});
+      LeaderCalls moving = new LeaderCalls(real, known, loop, time.newChance());
+      var unused = moving.call(NodeProtocol.LEAVE, new LeaveRequest("test"), Duration.ofMinutes(1));
+      time.settle();
+
+      moving.ledBy(address(successor));
+      time.advance(Duration.ofSeconds(1));
+
+      assertThatCode(() -> successor.accept().close()).doesNotThrowAnyException();
+    }
+  }
+
+  private static ServerSocket listen() throws IOException {
+    ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    socket.setSoTimeout(30_000);
+    return socket;
+  }
+
+  private static String address(ServerSocket socket) {
+    return "127.0.0.1:" + socket.getLocalPort();
   }
 
   @Test
