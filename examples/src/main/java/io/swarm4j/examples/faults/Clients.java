@@ -3,6 +3,8 @@ package io.swarm4j.examples.faults;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 
 /**
@@ -16,7 +18,8 @@ final class Clients {
   private final ConfirmedWrites ledger;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger writes = new AtomicInteger();
-  private volatile Predicate<ManagerProcess> written = any -> true;
+  private final ReadWriteLock choice = new ReentrantReadWriteLock(true);
+  private Predicate<ManagerProcess> written = any -> true;
   private volatile boolean over;
 
   Clients(ConfirmedWrites ledger) {
@@ -33,14 +36,19 @@ final class Clients {
   }
 
   private void write(String name, ManagerProcess manager) {
-    if (!written.test(manager)) {
-      return;
-    }
-    String write = name + "-" + writes.incrementAndGet();
-    if (manager.ask("write " + write).startsWith("OK")) {
-      ledger.confirm(write);
-    } else {
-      ledger.doubt();
+    choice.readLock().lock();
+    try {
+      if (!written.test(manager)) {
+        return;
+      }
+      String write = name + "-" + writes.incrementAndGet();
+      if (manager.ask("write " + write).startsWith("OK")) {
+        ledger.confirm(write);
+      } else {
+        ledger.doubt();
+      }
+    } finally {
+      choice.readLock().unlock();
     }
   }
 
@@ -62,9 +70,14 @@ final class Clients {
     thread.start();
   }
 
-  /** Chooses the managers that get writes; all are still read from. */
+  /** Chooses the managers that get writes, once those under way have ended. All are read from. */
   void writeTo(Predicate<ManagerProcess> chosen) {
-    written = chosen;
+    choice.writeLock().lock();
+    try {
+      written = chosen;
+    } finally {
+      choice.writeLock().unlock();
+    }
   }
 
   /** Waits for the requests that are under way. */

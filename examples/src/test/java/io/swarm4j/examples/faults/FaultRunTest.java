@@ -19,7 +19,7 @@ class FaultRunTest {
   void managersLoseNothingThatTheyHaveConfirmed() throws Exception {
     ConfirmedWrites ledger;
     try (FaultRun run = new FaultRun(directory, 7, false, System.out::println)) {
-      ledger = run.run(Duration.ofSeconds(10));
+      ledger = run.run(Duration.ofSeconds(25));
     }
 
     assertThat(ledger.isSound()).as(ledger.report()).isTrue();
