@@ -24,12 +24,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What remains after the loss of a majority, of a disk, or of everything but a backup. */
 @Timeout(180)
+@Tag("slow")
 class RecoveryTest {
   @TempDir private Path directory;
   private TestGroup group;

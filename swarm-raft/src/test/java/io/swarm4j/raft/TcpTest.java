@@ -19,12 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Managers that reach each other over gRPC. */
 @Timeout(180)
+@Tag("slow")
 class TcpTest {
   @TempDir private Path directory;
   private final Map<String, AddressBook> books = new HashMap<>();
