@@ -203,6 +203,13 @@ class ReferenceErrorsTest {
             "{\"Name\":\"sec\",\"Data\":\"b3RoZXI=\"}"),
         400,
         INVALID + "only updates to Labels are allowed");
+    refused(
+        fixture.post(
+            "/secrets/" + id + "/update?version=" + version,
+            "{\"Name\":\"sec\",\"Labels\":{\"com.docker.stack.namespace\":\"blog\"}}"),
+        409,
+        "rpc error: code = AlreadyExists desc = secret sec already exists and belongs to no stack"
+            + " (give it another name, or declare it 'external: true' to share it)");
   }
 
   @Test

@@ -48,6 +48,11 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
   }
 
   @Override
+  ConfigSpec inStack(ConfigSpec spec, @Nullable String stack) {
+    return spec.withLabels(StackOwnership.labels(spec.labels(), stack));
+  }
+
+  @Override
   Config relabelled(Config config, Map<String, String> labels) {
     return config.withSpec(config.spec().withLabels(labels));
   }

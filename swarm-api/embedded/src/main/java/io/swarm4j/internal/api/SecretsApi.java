@@ -48,6 +48,11 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
   }
 
   @Override
+  SecretSpec inStack(SecretSpec spec, @Nullable String stack) {
+    return spec.withLabels(StackOwnership.labels(spec.labels(), stack));
+  }
+
+  @Override
   Secret relabelled(Secret secret, Map<String, String> labels) {
     return secret.withSpec(secret.spec().withLabels(labels));
   }

@@ -70,11 +70,12 @@ final class StackDeployment {
     this.ids = ids;
     this.admission = admission;
     this.surroundings = surroundings;
-    this.stack = stack;
+    this.stack = StackOwnership.labelled(stack);
     this.pins = pins;
   }
 
   Deployment run(Leftovers leftovers) {
+    StackOwnership.requireNames(tx, stack);
     List<ComposeFault> missing = missingExternals();
     missing.forEach(external -> told.add(external.value()));
     stack.networks().forEach(spec -> collect(spec.name(), () -> network(spec)));
@@ -280,7 +281,7 @@ final class StackDeployment {
     Set<String> kept = stack.services().stream().map(ServiceSpec::name).collect(Collectors.toSet());
     for (Service service : List.copyOf(tx.services())) {
       if (!service.isRemoved()
-          && stack.name().equals(service.spec().labels().get(Stack.NAMESPACE_LABEL))
+          && StackRemoval.owns(stack.name(), service)
           && !kept.contains(service.name())) {
         tx.put(service.withRemoved(tx.now()));
         removed.add("service " + service.name());

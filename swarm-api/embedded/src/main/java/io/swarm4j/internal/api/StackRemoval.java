@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.compose.Stack;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
@@ -15,10 +14,10 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,27 +40,23 @@ record StackRemoval(String stack, List<Service> services, List<Id> rest) {
   static StackRemoval begin(Transaction tx, String stack) {
     List<Service> services =
         tx.services().stream().filter(service -> owns(stack, service)).toList();
-    List<Id> rest = new ArrayList<>();
-    tx.networks().stream()
-        .filter(network -> stack.equals(network.spec().labels().get(Stack.NAMESPACE_LABEL)))
-        .forEach(network -> rest.add(network.id()));
-    tx.secrets().stream()
-        .filter(secret -> stack.equals(secret.spec().labels().get(Stack.NAMESPACE_LABEL)))
-        .forEach(secret -> rest.add(secret.id()));
-    tx.configs().stream()
-        .filter(config -> stack.equals(config.spec().labels().get(Stack.NAMESPACE_LABEL)))
-        .forEach(config -> rest.add(config.id()));
+    List<Id> rest =
+        Stream.<List<? extends StoreObject>>of(tx.networks(), tx.secrets(), tx.configs())
+            .flatMap(List::stream)
+            .filter(object -> owns(stack, object))
+            .<Id>map(StoreObject::id)
+            .toList();
     if (services.isEmpty() && rest.isEmpty()) {
       throw NotFoundException.of("stack", stack);
     }
     services.stream()
         .filter(service -> !service.isRemoved())
         .forEach(service -> tx.put(service.withRemoved(tx.now())));
-    return new StackRemoval(stack, services, List.copyOf(rest));
+    return new StackRemoval(stack, services, rest);
   }
 
-  static boolean owns(String stack, Service service) {
-    return stack.equals(service.spec().labels().get(Stack.NAMESPACE_LABEL));
+  static boolean owns(String stack, @Nullable StoreObject object) {
+    return stack.equals(StackOwnership.of(object));
   }
 
   /** Removes the rest. */
@@ -73,7 +68,7 @@ record StackRemoval(String stack, List<Service> services, List<Id> rest) {
         Service user = users.get(id);
         if (user != null) {
           LOG.info("stack={}: {} stays, for service {} uses it", stack, name(tx, id), user.name());
-        } else if (tx.object(id) != null) {
+        } else if (owns(stack, tx.object(id))) {
           tx.delete(id);
         }
       }

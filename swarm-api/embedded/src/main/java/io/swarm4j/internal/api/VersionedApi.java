@@ -50,6 +50,9 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   /** A new version. */
   abstract T make(S spec, int version);
 
+  /** The spec with the label of a stack: a new version stays with the owner of its name. */
+  abstract S inStack(S spec, @Nullable String stack);
+
   abstract T relabelled(T object, Map<String, String> labels);
 
   /** What is shown of it. */
@@ -95,7 +98,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     if (last == null) {
       throw NotFoundException.of(kind, nameOf(spec));
     }
-    return put(tx, spec, last.which().version() + 1);
+    return put(tx, inStack(spec, StackOwnership.of(last)), last.which().version() + 1);
   }
 
   public Rotation rotate(S spec, Duration timeout) {

@@ -11,6 +11,7 @@ import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.PayloadJson;
+import io.swarm4j.internal.api.StackOwnership;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Secret;
@@ -107,6 +108,7 @@ public final class PayloadRoutes {
     SecretSpec wanted = PayloadJson.secret(body, present.spec().data());
     body.end();
     requireOnlyLabels(present.spec().withLabels(wanted.labels()).equals(wanted));
+    StackOwnership.requireSameOwner(present, wanted.labels());
     return swarm
         .secrets()
         .updateLabelsAsync(present.id().toString(), version, wanted.labels())
@@ -127,6 +129,7 @@ public final class PayloadRoutes {
     ConfigSpec wanted = PayloadJson.config(body, present.spec().data());
     body.end();
     requireOnlyLabels(present.spec().withLabels(wanted.labels()).equals(wanted));
+    StackOwnership.requireSameOwner(present, wanted.labels());
     return swarm
         .configs()
         .updateLabelsAsync(present.id().toString(), version, wanted.labels())

@@ -1,0 +1,145 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Which stack an object belongs to: the one in its label {@link Stack#NAMESPACE_LABEL}, if any. */
+public final class StackOwnership {
+  private StackOwnership() {}
+
+  /** The stack of an object; null if it has none. */
+  static @Nullable String of(@Nullable StoreObject object) {
+    Map<String, String> labels = Map.of();
+    if (object instanceof Service service) {
+      labels = service.spec().labels();
+    } else if (object instanceof Network network) {
+      labels = network.spec().labels();
+    } else if (object instanceof Secret secret) {
+      labels = secret.spec().labels();
+    } else if (object instanceof Config config) {
+      labels = config.spec().labels();
+    }
+    return labels.get(Stack.NAMESPACE_LABEL);
+  }
+
+  /** The labels with that of a stack; the same for null. */
+  static Map<String, String> labels(Map<String, String> labels, @Nullable String stack) {
+    if (stack == null || stack.equals(labels.get(Stack.NAMESPACE_LABEL))) {
+      return labels;
+    }
+    Map<String, String> all = new LinkedHashMap<>(labels);
+    all.put(Stack.NAMESPACE_LABEL, stack);
+    return all;
+  }
+
+  /**
+   * The same stack with its label on everything, which one that was not read from a file may lack.
+   */
+  static Stack labelled(Stack stack) {
+    String name = stack.name();
+    return new Stack(
+        name,
+        stack.services().stream()
+            .map(spec -> spec.withLabels(labels(spec.labels(), name)))
+            .toList(),
+        stack.networks().stream()
+            .map(spec -> spec.withLabels(labels(spec.labels(), name)))
+            .toList(),
+        stack.secrets().stream().map(spec -> spec.withLabels(labels(spec.labels(), name))).toList(),
+        stack.configs().stream().map(spec -> spec.withLabels(labels(spec.labels(), name))).toList(),
+        stack.externals(),
+        stack.warnings());
+  }
+
+  /**
+   * Refuses a stack that defines names which other owners have taken.
+   *
+   * @throws ConflictException with all such names
+   */
+  static void requireNames(State state, Stack stack) {
+    List<String> taken = new ArrayList<>();
+    Claims claims = new Claims(stack.name(), taken);
+    for (var spec : stack.services()) {
+      Service present = state.serviceNamed(spec.name());
+      claims.check("service", spec.name(), present, of(present));
+    }
+    for (var spec : stack.networks()) {
+      Network present = state.networkNamed(spec.name());
+      claims.check("network", spec.name(), present, of(present));
+    }
+    for (var spec : stack.secrets()) {
+      Secret present = state.secretNamed(spec.name());
+      claims.check("secret", spec.name(), present, ofName(state.secrets(), spec.name()));
+    }
+    for (var spec : stack.configs()) {
+      Config present = state.configNamed(spec.name());
+      claims.check("config", spec.name(), present, ofName(state.configs(), spec.name()));
+    }
+    if (!taken.isEmpty()) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          "stack " + stack.name() + " is not deployed: " + String.join("; ", taken));
+    }
+  }
+
+  /** Releases before 0.3.0 let the versions of a name differ in their owners: the first counts. */
+  private static <T extends StoreObject & VersionedPayload> @Nullable String ofName(
+      List<T> all, String name) {
+    return all.stream()
+        .filter(version -> version.which().name().equalsIgnoreCase(name))
+        .sorted(Comparator.comparingInt(version -> version.which().version()))
+        .map(StackOwnership::of)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Refuses labels that would give a secret or config to another stack, which is how the docker CLI
+   * deploys one whose name is taken.
+   *
+   * @throws ConflictException if they would
+   */
+  public static <T extends StoreObject & VersionedPayload> void requireSameOwner(
+      T present, Map<String, String> labels) {
+    String wanted = labels.get(Stack.NAMESPACE_LABEL);
+    if (wanted != null && !wanted.equals(of(present))) {
+      String kind = present instanceof Secret ? "secret" : "config";
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS, taken(kind, present.which().name(), of(present)));
+    }
+  }
+
+  private static String taken(String kind, String name, @Nullable String owner) {
+    return kind
+        + " "
+        + name
+        + " already exists and belongs to "
+        + (owner == null ? "no stack" : "stack " + owner)
+        + (kind.equals("service")
+            ? " (rename the service or the stack, or remove the other service)"
+            : " (give it another name, or declare it 'external: true' to share it)");
+  }
+
+  private record Claims(String stack, List<String> refused) {
+    void check(String kind, String name, @Nullable StoreObject present, @Nullable String owner) {
+      if (present != null && !stack.equals(owner)) {
+        refused.add(taken(kind, name, owner));
+      }
+    }
+  }
+}
