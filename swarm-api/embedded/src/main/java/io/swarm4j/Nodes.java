@@ -23,12 +23,16 @@ public interface Nodes {
   CompletionStage<Node> joinAsync(NodeOptions options);
 
   /**
-   * Stops a node of this JVM like a power failure: its tasks end, and it sends no more heartbeats.
-   * It stays in the list, and is soon down.
+   * Stops a node of this JVM like a power failure: its tasks are killed, its clients get no answer,
+   * and it sends no more heartbeats. It stays in the list, and is soon down.
    */
   void halt(String node);
 
-  /** Changes the spec of a node: its name, labels, role or availability. */
+  /**
+   * Changes the spec of a node: its name, labels, role or availability.
+   *
+   * @param change as for {@link Services#update(String, UnaryOperator)}
+   */
   Node update(String node, UnaryOperator<NodeSpec> change);
 
   /** Asynchronous version of {@link #update(String, UnaryOperator)}. */

@@ -56,6 +56,7 @@ public interface Services {
    *
    * @param change returns the new spec; it must depend on its argument only, because it may be
    *     called more than once
+   * @throws io.swarm4j.model.ConflictException if {@code change} makes a blocking call to the swarm
    */
   Service update(String service, UnaryOperator<ServiceSpec> change);
 

@@ -101,7 +101,7 @@ public final class Swarm implements AutoCloseable {
   }
 
   public Services services() {
-    return new ServicesApi(engine, engine.options().registry(), false);
+    return new ServicesApi(engine, engine.registry(), false);
   }
 
   public Nodes nodes() {
@@ -181,6 +181,7 @@ public final class Swarm implements AutoCloseable {
     return engine
         .nodes()
         .auditReport(limit)
+        .map(engine::forUsers)
         .orElseGet(
             () ->
                 CompletableFuture.completedFuture(
@@ -268,16 +269,16 @@ public final class Swarm implements AutoCloseable {
    *
    * @param after the revision that the caller has seen, usually that of {@link #view()}
    * @param filter which changes are wanted
-   * @param listener called in order on a thread of the swarm; a slow one delays only other watchers
+   * @param listener called in order on a thread of the swarm; a slow one delays only itself
    * @return ends the watch
    */
   public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
-    return engine.watches().watch(after, filter, listener);
+    return engine.watches().listen(after, filter, listener);
   }
 
   /**
    * Watches all committed changes in batches, for a listener that is in no hurry: it is not woken
-   * by each commit, and other watchers do not wait for it.
+   * by each commit.
    *
    * @param delay how long the first commit of a batch waits for further ones
    * @see #watch(long, Predicate, ChangeFeed.Listener)
@@ -290,7 +291,7 @@ public final class Swarm implements AutoCloseable {
    * Watches what happens from now on. If events are no longer to be had, as when this manager has
    * caught up from a snapshot, that is logged, and the watch goes on with later ones.
    *
-   * @param listener called in order on a thread of the swarm
+   * @param listener called in order on a thread of the swarm; a slow one delays only itself
    * @return ends the watch
    */
   public AutoCloseable watch(Consumer<SwarmEvent> listener) {
@@ -300,7 +301,7 @@ public final class Swarm implements AutoCloseable {
   /**
    * Like {@link #watch(Consumer)}, with the state in which each event has left the swarm.
    *
-   * @param listener called in order on a thread of the swarm
+   * @param listener called in order on a thread of the swarm; a slow one delays only itself
    * @return ends the watch
    */
   public AutoCloseable watchEvents(BiConsumer<SwarmEvent, View> listener) {

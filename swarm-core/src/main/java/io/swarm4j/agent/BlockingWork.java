@@ -4,6 +4,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -217,11 +218,13 @@ public final class BlockingWork implements Executor, AutoCloseable {
     join(all);
   }
 
-  private static void join(List<Thread> workers) {
+  private void join(List<Thread> workers) {
+    Instant end = loop.now().plusMillis(JOIN_MILLIS);
     try {
       for (Thread worker : workers) {
         if (worker != Thread.currentThread()) {
-          worker.join(JOIN_MILLIS);
+          long left = Duration.between(loop.now(), end).toMillis();
+          worker.join(Math.max(1, Math.min(left, JOIN_MILLIS)));
         }
       }
     } catch (InterruptedException stop) {

@@ -8,14 +8,19 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Completes the futures that users get on threads that may block, never on an event loop.
+ * Runs code of users on threads that may block, never on an event loop: listeners, or what follows
+ * on the futures that users get.
  *
  * <p>One thread serves many results; where it is held up while others wait, another joins it.
  */
-public final class CallbackExecutor implements AutoCloseable {
+public final class CallbackExecutor implements Executor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
   private static final Duration PATIENCE = Duration.ofMillis(5);
 
   /** Threads that give out what is left when the swarm is closed. */
@@ -35,8 +40,23 @@ public final class CallbackExecutor implements AutoCloseable {
    * @param name name of the threads
    */
   public CallbackExecutor(Time time, String name, Loop loop) {
+    this(time instanceof VirtualTime ? null : new BlockingWork(time, name, loop), loop);
+  }
+
+  /** On the given threads; null under virtual time. */
+  public CallbackExecutor(@Nullable BlockingWork threads, Loop loop) {
     this.loop = loop;
-    threads = time instanceof VirtualTime ? null : new BlockingWork(time, name, loop);
+    this.threads = threads;
+  }
+
+  /** Runs a call, unless this is closed. */
+  @Override
+  public void execute(Runnable call) {
+    if (threads == null) {
+      loop.execute(call);
+    } else {
+      accept(threads, call);
+    }
   }
 
   /** The same result for users. */
@@ -75,7 +95,11 @@ public final class CallbackExecutor implements AutoCloseable {
 
   private void serve() {
     for (Runnable end = next(); end != null; end = next()) {
-      end.run();
+      try {
+        end.run();
+      } catch (RuntimeException | Error failure) {
+        LOG.error("a listener failed", failure);
+      }
     }
   }
 

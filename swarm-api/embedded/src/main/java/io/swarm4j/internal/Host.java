@@ -1,8 +1,11 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.ImageResolver;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
+import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
@@ -38,12 +41,13 @@ public final class Host implements AutoCloseable {
   private final TaskAccess taskAccess;
   private final Watches watches;
   private final PlacementModels placement;
+  private final OptimisticUpdates updates = new OptimisticUpdates(this);
   private final StateAccess state;
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
 
-  /** Calls watchers on {@code watchLoop}, which it does not close. */
+  /** Runs its own watchers and timers on {@code watchLoop}, which it does not close. */
   public Host(
       EngineOptions options,
       Loop watchLoop,
@@ -66,7 +70,7 @@ public final class Host implements AutoCloseable {
             state::feed,
             options.access(),
             options.audit());
-    this.watches = new Watches(options.name(), state, watchLoop, waiting, taskAccess.results());
+    this.watches = new Watches(state, watchLoop, waiting, taskAccess);
   }
 
   public StateAccess state() {
@@ -92,12 +96,25 @@ public final class Host implements AutoCloseable {
 
   /** Hands a request to the leader. */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return forUsers(state.submit(request));
+    return UpdateCall.send(() -> forUsers(state.submit(request)));
   }
 
   /** A result whose users may have anything follow on it, even what blocks. */
   public <T> CompletionStage<T> forUsers(CompletionStage<T> result) {
-    return taskAccess.results().of(result);
+    return UpdateCall.guard(taskAccess.results().of(result));
+  }
+
+  /** Applies update functions of users. */
+  public OptimisticUpdates updates() {
+    return updates;
+  }
+
+  /** The swarm's image resolver, on whose threads nothing else follows. */
+  public ImageResolver registry() {
+    ImageResolver given = options.registry();
+    return given == ImageResolver.NONE
+        ? given
+        : (image, login) -> UpdateCall.send(() -> forUsers(given.resolve(image, login)));
   }
 
   /** Decides on services that are created or changed one at a time. */
@@ -178,9 +195,9 @@ public final class Host implements AutoCloseable {
     return state.ids();
   }
 
-  /** See {@link StateAccess#view}. */
+  /** See {@link StateAccess#view}; an update function, which must not wait, gets {@link #known}. */
   public View view() {
-    return state.view();
+    return UpdateCall.isRunning() ? state.known() : state.view();
   }
 
   /** The newest state that is known here; does not wait. */

@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
@@ -28,6 +29,7 @@ public record Waiting(Time time) {
    * limit}.
    */
   public <T> T join(CompletionStage<T> stage, Duration limit) {
+    UpdateCall.refuseBlocking();
     CompletableFuture<T> future = CallbackExecutor.origin(stage);
     if (time instanceof VirtualTime virtual) {
       virtual.runUntil(future::isDone, limit);

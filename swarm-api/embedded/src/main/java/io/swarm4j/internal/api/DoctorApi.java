@@ -16,7 +16,7 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> checkAsync() {
-    return host.network().diagnose(false);
+    return UpdateCall.send(() -> host.forUsers(host.network().diagnose(false)));
   }
 
   @Override
@@ -26,6 +26,6 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> repairAsync() {
-    return host.network().diagnose(true);
+    return UpdateCall.send(() -> host.forUsers(host.network().diagnose(true)));
   }
 }

@@ -4,8 +4,8 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
-import io.swarm4j.time.Loop;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -15,35 +15,39 @@ import java.util.function.LongConsumer;
  */
 public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   private final StateAccess state;
-  private final Loop loop;
+  private final Executor executor;
   private final Consumer<Commit> onCommit;
   private final LongConsumer onGap;
   private AutoCloseable present = () -> {};
   private boolean closed;
 
   private EndlessWatch(
-      StateAccess state, Loop loop, Consumer<Commit> onCommit, LongConsumer onGap) {
+      StateAccess state, Executor executor, Consumer<Commit> onCommit, LongConsumer onGap) {
     this.state = state;
-    this.loop = loop;
+    this.executor = executor;
     this.onCommit = onCommit;
     this.onGap = onGap;
   }
 
   /**
-   * Watches all commits after a revision, on the thread for watchers.
+   * Watches all commits after a revision.
    *
    * @param onGap told the last revision before a gap, once what follows the gap is watched
    */
   public static AutoCloseable begin(
-      StateAccess state, Loop loop, long after, Consumer<Commit> onCommit, LongConsumer onGap) {
-    EndlessWatch watch = new EndlessWatch(state, loop, onCommit, onGap);
+      StateAccess state,
+      Executor executor,
+      long after,
+      Consumer<Commit> onCommit,
+      LongConsumer onGap) {
+    EndlessWatch watch = new EndlessWatch(state, executor, onCommit, onGap);
     watch.follow(after);
     return watch;
   }
 
   private synchronized void follow(long after) {
     if (!closed) {
-      present = state.follow(after, loop, this);
+      present = state.follow(after, executor, this);
     }
   }
 

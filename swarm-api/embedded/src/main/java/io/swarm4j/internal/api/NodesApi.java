@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,7 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public void halt(String node) {
+    UpdateCall.refuseBlocking();
     NodeId id = get(node).id();
     if (!engine.nodes().haltNode(id)) {
       throw new NotFoundException("node " + node + " does not run in this JVM");
@@ -93,11 +95,16 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public CompletionStage<Node> updateAsync(String node, UnaryOperator<NodeSpec> change) {
-    return engine.submit(
-        tx -> {
-          Node present = Lookup.node(tx, node);
-          return specify(tx, present, change.apply(present.spec()));
-        });
+    return engine
+        .updates()
+        .run(
+            new OptimisticUpdates.Update<NodeSpec, Node>(
+                "node " + node,
+                state -> Lookup.node(state, node).spec(),
+                change,
+                spec ->
+                    CompletableFuture.completedFuture(
+                        tx -> specify(tx, Lookup.node(tx, node), spec))));
   }
 
   private Node specify(Transaction tx, Node present, NodeSpec spec) {
@@ -231,8 +238,7 @@ public record NodesApi(Host engine) implements Nodes {
               tx.delete(present.id());
               return present.id();
             })
-        .thenAcceptAsync(
-            engine.nodes()::haltNode, engine.watches().loop()); // not on the leader's: it blocks
+        .thenAcceptAsync(engine.nodes()::haltNode, engine.watches().callbacks()); // it blocks
   }
 
   @Override

@@ -37,7 +37,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -146,23 +145,21 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public CompletionStage<Service> updateAsync(String service, UnaryOperator<ServiceSpec> change) {
-    if (registry == ImageResolver.NONE) {
-      return engine.submit(
-          tx -> {
-            Service present = Lookup.service(tx, service);
-            return changed(tx, present, change.apply(present.spec()));
-          });
-    }
-    return pins(() -> change.apply(get(service).spec()))
-        .thenCompose(
-            Actor.keep(
-                pins ->
-                    engine.submit(
-                        tx -> {
-                          Service present = Lookup.service(tx, service);
-                          ServiceSpec spec = change.apply(present.spec());
-                          return changed(tx, present, pins.pin(spec, present.spec()));
-                        })));
+    return engine
+        .updates()
+        .run(
+            new OptimisticUpdates.Update<ServiceSpec, Service>(
+                "service " + service,
+                state -> Lookup.service(state, service).spec(),
+                change,
+                spec ->
+                    ImagePins.ask(registry, List.of(spec))
+                        .thenApply(pins -> tx -> replaced(tx, service, spec, pins))));
+  }
+
+  private Service replaced(Transaction tx, String service, ServiceSpec spec, ImagePins pins) {
+    Service present = Lookup.service(tx, service);
+    return changed(tx, present, pins.pin(spec, present.spec()));
   }
 
   @Override
@@ -185,14 +182,6 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
                       ? tx.put(present.withRepeated(true))
                       : after;
                 }));
-  }
-
-  private CompletionStage<ImagePins> pins(Supplier<ServiceSpec> spec) {
-    try {
-      return ImagePins.ask(registry, List.of(spec.get()));
-    } catch (RuntimeException fault) {
-      return CompletableFuture.failedFuture(fault);
-    }
   }
 
   private Service changed(Transaction tx, Service present, ServiceSpec spec) {

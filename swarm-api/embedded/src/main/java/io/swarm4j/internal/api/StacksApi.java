@@ -102,7 +102,7 @@ public record StacksApi(Host engine) implements Stacks {
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
     return ImagePins.ask(
-            engine.options().registry(),
+            engine.registry(),
             stack.services(),
             pins ->
                 engine.submit(tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))

@@ -30,6 +30,7 @@ public final class TaskAccess implements AutoCloseable {
   private final @Nullable BlockingWork work;
   private final Executor threads;
   private final CallbackExecutor results;
+  private final CallbackExecutor callbacks;
   private final LogBroker broker;
   private final TaskConsole console;
   private final Set<QueuedLogs> readings = ConcurrentHashMap.newKeySet();
@@ -51,12 +52,18 @@ public final class TaskAccess implements AutoCloseable {
             : new BlockingWork(time, "swarm-" + name + "-io", loop);
     this.threads = work == null ? loop : work;
     this.results = new CallbackExecutor(time, "swarm-" + name + "-results", loop);
+    this.callbacks = new CallbackExecutor(work, loop);
     this.broker = new LogBroker(loop, streams, views, changes);
     this.console = new TaskConsole(streams, time::now, threads, policy, audit);
   }
 
   public CallbackExecutor results() {
     return results;
+  }
+
+  /** Threads for code of users; what comes after the close is dropped. */
+  public Executor callbacks() {
+    return callbacks;
   }
 
   TaskConsole console() {
@@ -80,6 +87,7 @@ public final class TaskAccess implements AutoCloseable {
   public void close() {
     readings.forEach(QueuedLogs::close); // their readers must not wait for ever
     results.close();
+    callbacks.close();
     if (work != null) {
       work.close();
     }

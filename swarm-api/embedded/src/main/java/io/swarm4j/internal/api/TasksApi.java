@@ -56,14 +56,14 @@ public record TasksApi(Host engine) implements Tasks {
   public CompletionStage<@Nullable Void> stop(String task, Duration grace) {
     View view = engine.view();
     Task found = Lookup.task(view, task);
-    return engine.taskAccess().console().stop(found, view.nameOf(found), grace);
+    return engine.forUsers(engine.taskAccess().console().stop(found, view.nameOf(found), grace));
   }
 
   @Override
   public CompletionStage<@Nullable Void> signal(String task, String name) {
     View view = engine.view();
     Task found = Lookup.task(view, task);
-    return engine.taskAccess().console().signal(found, view.nameOf(found), name);
+    return engine.forUsers(engine.taskAccess().console().signal(found, view.nameOf(found), name));
   }
 
   @Override
@@ -90,6 +90,7 @@ public record TasksApi(Host engine) implements Tasks {
 
   @Override
   public ExecResult exec(String task, List<String> command, Duration timeout) {
+    UpdateCall.refuseBlocking();
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, errors);

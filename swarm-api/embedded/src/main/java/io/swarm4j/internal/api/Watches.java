@@ -2,7 +2,6 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.internal.CallbackExecutor;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -30,40 +30,50 @@ public final class Watches {
   private final Loop loop;
   private final Waiting waiting;
   private final CallbackExecutor results;
-  private final BatchLoop batches;
+  private final Executor callbacks;
   private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  /** Calls watchers on {@code loop}. */
-  public Watches(
-      String name, StateAccess state, Loop loop, Waiting waiting, CallbackExecutor results) {
+  /** Runs its timers on {@code loop}, and code of users on the threads of {@code access}. */
+  public Watches(StateAccess state, Loop loop, Waiting waiting, TaskAccess access) {
     this.state = state;
     this.loop = loop;
     this.waiting = waiting;
-    this.results = results;
-    this.batches = new BatchLoop(waiting.time(), "swarm-" + name + "-batches");
+    this.results = access.results();
+    this.callbacks = waiting.time() instanceof VirtualTime ? loop : access.callbacks();
   }
 
-  /** Where watchers are called. */
+  /** Where listeners and conditions of users are called: each call may block. */
+  Executor callbacks() {
+    return callbacks;
+  }
+
+  /** Where the swarm's own watchers and timers run; never code of users. */
   Loop loop() {
     return loop;
   }
 
-  /** Watches the committed changes that pass a filter. */
-  public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
+  /** Watches the committed changes that pass a filter, for a user. */
+  public AutoCloseable listen(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
+    return state.watch(after, filter, callbacks, listener);
+  }
+
+  /** The same on the {@link #loop}, for a listener that does not block. */
+  AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
     return state.watch(after, filter, loop, listener);
   }
 
   /** Watches all changes, which pile up for a while. */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
-    return state.follow(after, batches.delaying(delay), listener);
+    return state.follow(
+        after, batch -> loop.schedule(delay, () -> callbacks.execute(batch)), listener);
   }
 
   /** Watches what happens from now on. */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
     return EndlessWatch.begin(
         state,
-        loop,
+        callbacks,
         state.known().revision(),
         commit ->
             commit
@@ -96,11 +106,10 @@ public final class Watches {
     }
   }
 
-  /** Fails present and future waits, and delivers no more batches. */
+  /** Fails present and future waits. */
   public void close() {
     closed = true;
     waits.forEach(Watches::giveUp);
-    batches.close();
   }
 
   private static void giveUp(CompletableFuture<?> wait) {
@@ -109,6 +118,7 @@ public final class Watches {
 
   /** Waits for a condition on the committed state. */
   public boolean await(Predicate<View> condition, Duration timeout) {
+    UpdateCall.refuseBlocking();
     if (waiting.time() instanceof VirtualTime virtual) {
       return virtual.runUntil(() -> condition.test(state.known()), timeout);
     }
@@ -120,31 +130,8 @@ public final class Watches {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     untilClosed(result);
     if (!result.isDone()) {
-      look(condition, timeout, result);
+      new ConditionWait(state, condition, result).begin(loop, callbacks, timeout);
     }
-    return results.of(result);
-  }
-
-  private void look(
-      Predicate<View> condition, Duration timeout, CompletableFuture<Boolean> result) {
-    CompletableFuture<?> current = state.caughtUp().toCompletableFuture();
-    View start = state.known();
-    Runnable look =
-        () -> {
-          if (!result.isDone() && current.isDone() && condition.test(state.known())) {
-            result.complete(true);
-          }
-        };
-    look.run();
-    if (result.isDone()) {
-      return;
-    }
-    AutoCloseable watch =
-        EndlessWatch.begin(state, loop, start.revision(), commit -> look.run(), gap -> look.run());
-    if (!current.isDone()) {
-      current.whenComplete((done, failure) -> loop.execute(look));
-    }
-    loop.schedule(timeout, () -> result.complete(condition.test(state.known())));
-    result.whenComplete((done, failure) -> Closeables.quietly(watch));
+    return UpdateCall.guard(results.of(result));
   }
 }
