@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -498,13 +499,20 @@ public final class Agent implements AutoCloseable {
     loop.execute(
         () -> {
           leave(true);
-          CompletableFuture.allOf(
-                  runs.values().stream()
-                      .map(run -> run.retire(limit).toCompletableFuture())
-                      .toArray(CompletableFuture[]::new))
+          endAll(run -> run.retire(limit), limit)
               .whenComplete((done, failure) -> ended.complete(null));
         });
     return ended;
+  }
+
+  /** Completes once each task has ended, or cannot be ended. */
+  private CompletionStage<Void> endAll(
+      Function<TaskRun, CompletionStage<Void>> end, Duration limit) {
+    return CompletableFuture.allOf(
+        runs.values().stream()
+            .map(run -> end.apply(run).acceptEither(run.giveUpAfter(limit), over -> {}))
+            .map(CompletionStage::toCompletableFuture)
+            .toArray(CompletableFuture[]::new));
   }
 
   /**
@@ -524,12 +532,8 @@ public final class Agent implements AutoCloseable {
           }
           unreported.forEach(report::add);
           leave(true);
-          var unused =
-              CompletableFuture.allOf(
-                      runs.values().stream()
-                          .map(run -> run.shutDown(limit, report).toCompletableFuture())
-                          .toArray(CompletableFuture[]::new))
-                  .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
+          endAll(run -> run.shutDown(limit, report), limit)
+              .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
         });
     return done;
   }

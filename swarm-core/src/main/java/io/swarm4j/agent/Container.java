@@ -80,6 +80,12 @@ public interface Container {
   default void onStandstill(Consumer<@Nullable Integer> listener) {}
 
   /**
+   * Hears, on any thread, why it has not ended although its program has, or was killed: for example
+   * the name and stack of a thread that ignores interrupts. To be set before {@link #start}.
+   */
+  default void onLinger(Consumer<String> listener) {}
+
+  /**
    * Hears, on any thread, of each TCP port that it listens on: at once of those that are open, and
    * later of every further one. To be called after {@link #start} has completed.
    */

@@ -3,7 +3,9 @@ package io.swarm4j.agent;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.TaskId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -60,6 +62,16 @@ public interface Runtime extends AutoCloseable {
    * it is ended and removed. What is not its own is never touched.
    */
   CompletionStage<List<Container>> recover();
+
+  /**
+   * Prepares for a power cut, which {@link #close} then is: clients of its tasks get no answer any
+   * more, and learn nothing of their end.
+   *
+   * @return for each task what holds its sockets until it is closed; empty if the runtime cannot
+   */
+  default Map<TaskId, AutoCloseable> silence() {
+    return Map.of();
+  }
 
   /** Ends and removes all that runs. Idempotent, bounded in time. */
   @Override

@@ -17,6 +17,7 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +42,7 @@ final class TaskRun {
   private final Agent agent;
   private final Loop loop;
   private final TaskId id;
+  private final CompletableFuture<Void> lingered = new CompletableFuture<>();
   private @Nullable Assignment assignment;
   private @Nullable Container container;
   private @Nullable HealthChecks health;
@@ -52,6 +54,7 @@ final class TaskRun {
   private boolean refreshing;
   private boolean stopping;
   private boolean gone;
+  private boolean givenUp;
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
     this.agent = agent;
@@ -182,6 +185,7 @@ final class TaskRun {
     become(TaskState.ACCEPTED, "accepted");
     become(TaskState.PREPARING, "preparing");
     made.onProgress(reason -> loop.execute(() -> progress(reason)));
+    made.onLinger(why -> loop.execute(() -> lingers(why)));
     followAddress(made);
     then(made.prepare(), done -> prepared());
   }
@@ -189,6 +193,15 @@ final class TaskRun {
   private void progress(Reason reason) {
     if (!gone && status.state() == TaskState.PREPARING) {
       status = status.because(reason, "");
+      agent.changed(this);
+    }
+  }
+
+  private void lingers(String why) {
+    lingered.complete(null);
+    if (!gone && !status.state().isTerminal()) {
+      endHealth();
+      status = status.stopping(loop.now(), why);
       agent.changed(this);
     }
   }
@@ -253,7 +266,7 @@ final class TaskRun {
     Container present = Objects.requireNonNull(container);
     status = status.withContainer(started.withPayloads(TaskFile.versions(given)));
     watchExit(present);
-    if (!stopping && !status.state().isTerminal()) {
+    if (!stopping && !status.isStopping() && !status.state().isTerminal()) {
       followPorts(present);
       watchHealth(present);
       refreshFiles();
@@ -451,7 +464,8 @@ final class TaskRun {
           if (exit != null) {
             withExitCode(exit.code());
           }
-          become(TaskState.SHUTDOWN, "shutdown", last.task().status().err(), cause(last));
+          TaskStatus told = last.task().status();
+          become(TaskState.SHUTDOWN, "shutdown", told.isStopping() ? "" : told.err(), cause(last));
         });
   }
 
@@ -585,6 +599,9 @@ final class TaskRun {
     return retire(limit)
         .thenRunAsync(
             () -> {
+              if (givenUp) {
+                return; // its runtime has left it behind, which is no end
+              }
               Exit exit = container == null ? null : now(container.exit());
               if (exit != null) {
                 withExitCode(exit.code());
@@ -600,6 +617,21 @@ final class TaskRun {
                       status.container()));
             },
             loop);
+  }
+
+  /**
+   * Completes if a task that is retired now outlives its grace period and cannot be ended by force.
+   */
+  CompletionStage<Void> giveUpAfter(Duration limit) {
+    Instant end = loop.now().plus(grace().compareTo(limit) < 0 ? grace() : limit);
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    Runnable giveUp =
+        () -> {
+          givenUp = true;
+          over.complete(null);
+        };
+    var unused = lingered.thenRun(() -> loop.schedule(Duration.between(loop.now(), end), giveUp));
+    return over;
   }
 
   /** Lets go without touching the container. */

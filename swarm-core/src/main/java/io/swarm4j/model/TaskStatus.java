@@ -27,6 +27,7 @@ public record TaskStatus(
     @Nullable ContainerStatus container,
     @Nullable TaskHealth health)
     implements TaskStatusBuilder.With {
+  private static final String STOPPING = "stopping";
 
   public TaskStatus {
     if (state != TaskState.RUNNING && reason == null) {
@@ -65,9 +66,24 @@ public record TaskStatus(
     return new TaskStatus(state, at, message, newErr, newReason, container, health);
   }
 
+  /** The same for a task that does no more work but cannot end yet, for the given reason. */
+  public TaskStatus stopping(Instant since, String why) {
+    Instant begin = isStopping() ? at : since;
+    return new TaskStatus(state, begin, STOPPING, why, new Reason.Stopped(why), container, health);
+  }
+
+  /**
+   * Whether its program has ended or was killed, and a part of it lives on, such as a thread that
+   * ignores interrupts. {@link #err} names that part.
+   */
+  public boolean isStopping() {
+    return !state.isTerminal() && STOPPING.equals(message);
+  }
+
   /** Whether clients may be sent to it: it runs, in reach, and its health checks agree. */
   public boolean isReady() {
     return state == TaskState.RUNNING
+        && !isStopping()
         && !(reason instanceof Reason.NodeLost)
         && (health == null || health.ready());
   }

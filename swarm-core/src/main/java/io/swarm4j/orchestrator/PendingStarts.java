@@ -3,6 +3,7 @@ package io.swarm4j.orchestrator;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -13,6 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -131,8 +133,23 @@ final class PendingStarts {
    * for.
    */
   static List<Task> endingIn(Transaction tx, ServiceId service, SlotKey slot) {
-    return tx.tasksIn(service, slot).stream()
+    List<Task> ending = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));
+    tx.tasksIn(service, slot).stream()
         .filter(task -> !task.isDesiredAlive())
+        .filter(task -> mustBeAwaited(tx, task))
+        .forEach(ending::add);
+    return ending;
+  }
+
+  /** A fence also holds when its service is removed and created again: what remains of the slot. */
+  static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
+    Service service = tx.service(id);
+    if (service == null || !service.spec().isFenced()) {
+      return List.of();
+    }
+    return tx.services().stream()
+        .filter(other -> other.isRemoved() && other.name().equalsIgnoreCase(service.name()))
+        .flatMap(other -> tx.tasksIn(other.id(), slot).stream())
         .filter(task -> mustBeAwaited(tx, task))
         .toList();
   }
@@ -142,7 +159,7 @@ final class PendingStarts {
     Node node = nodeOf(tx, old);
     return node != null
         && !old.state().isTerminal()
-        && (isInReach(node) || tx.specOf(old).isFenced());
+        && ((isInReach(node) && !old.status().isStopping()) || tx.specOf(old).isFenced());
   }
 
   /**

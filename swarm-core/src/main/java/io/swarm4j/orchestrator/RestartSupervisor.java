@@ -89,6 +89,8 @@ public final class RestartSupervisor implements Reconciler {
               task ->
                   PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
           .forEach(task -> awaited.add(task.id()));
+      PendingStarts.ofRemovedNamesakes(tx, service.id(), slot)
+          .forEach(task -> awaited.add(task.id()));
       Node lastNode =
           tasks.size() == 1 ? null : PendingStarts.nodeOf(tx, tasks.get(tasks.size() - 2));
       Instant due = newest.meta().createdAt().plus(delay(policy, history, lastNode));
@@ -123,6 +125,8 @@ public final class RestartSupervisor implements Reconciler {
   private void taskChanged(Task task, boolean removed, Transaction tx) {
     if (removed || task.state().isTerminal()) {
       starts.ended(task.id(), tx);
+    } else if (task.status().isStopping()) {
+      lingers(tx, task.id());
     }
     if (removed || !task.isDesiredAlive()) {
       starts.forget(task.id());
@@ -135,6 +139,27 @@ public final class RestartSupervisor implements Reconciler {
     }
     if (removed && tx.tasksIn(task.serviceId(), task.slot()).isEmpty()) {
       histories.forgetSlot(task);
+    }
+  }
+
+  /**
+   * A task that cannot end keeps its slot only if that is fenced, or if the restart policy has to
+   * know how it ends.
+   */
+  private void lingers(Transaction tx, TaskId id) {
+    Task task = tx.task(id);
+    Service service = task == null ? null : tx.service(task.serviceId());
+    if (task == null || service == null || tx.specOf(task).isFenced()) {
+      return;
+    }
+    RestartPolicy policy = service.spec().task().effectiveRestart();
+    if (!task.isDesiredAlive()) {
+      starts.ended(id, tx);
+    } else if (!service.isRemoved()
+        && !service.spec().mode().isJob()
+        && policy.condition() == RestartPolicy.RestartCondition.ANY
+        && policy.maxAttempts() == 0) {
+      restart(tx, service, task, new Reason.Stopped(task.status().err()), "");
     }
   }
 

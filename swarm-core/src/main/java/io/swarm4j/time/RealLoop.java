@@ -28,12 +28,12 @@ final class RealLoop implements Loop {
   private int cancelledSinceSweep;
   private boolean closed;
 
-  private RealLoop(String name) {
-    this.thread = RealTime.daemon(this::run, name);
+  private RealLoop(ThreadGroup group, String name) {
+    this.thread = RealTime.daemon(group, this::run, name);
   }
 
-  static RealLoop start(String name) {
-    RealLoop loop = new RealLoop(name);
+  static RealLoop start(ThreadGroup group, String name) {
+    RealLoop loop = new RealLoop(group, name);
     loop.thread.start();
     return loop;
   }

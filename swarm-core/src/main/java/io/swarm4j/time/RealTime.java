@@ -6,6 +6,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The machine's clock, real threads, unpredictable chance. */
 public final class RealTime implements Time {
+  /** A thread that starts on demand does not join the group of the task whose call needs it. */
+  private final ThreadGroup home = Thread.currentThread().getThreadGroup();
 
   @Override
   public Instant now() {
@@ -14,7 +16,7 @@ public final class RealTime implements Time {
 
   @Override
   public Loop newLoop(String name) {
-    return RealLoop.start(name);
+    return RealLoop.start(home, name);
   }
 
   @Override
@@ -24,12 +26,17 @@ public final class RealTime implements Time {
 
   @Override
   public ThreadFactory newThreads(String name) {
-    AtomicInteger count = new AtomicInteger();
-    return task -> daemon(task, name + "-" + count.incrementAndGet());
+    return newThreads(name, home);
   }
 
-  static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
+  @Override
+  public ThreadFactory newThreads(String name, ThreadGroup group) {
+    AtomicInteger count = new AtomicInteger();
+    return task -> daemon(group, task, name + "-" + count.incrementAndGet());
+  }
+
+  static Thread daemon(ThreadGroup group, Runnable task, String name) {
+    Thread thread = new Thread(group, task, name);
     thread.setDaemon(true);
     return thread;
   }

@@ -32,4 +32,10 @@ public interface Time {
    * @throws UnsupportedOperationException under virtual time, where nothing may block
    */
   ThreadFactory newThreads(String name);
+
+  /** The same for threads in a group, which the threads that they start inherit. */
+  default ThreadFactory newThreads(String name, ThreadGroup group) {
+    ThreadFactory named = newThreads(name);
+    return task -> RealTime.daemon(group, task, named.newThread(task).getName());
+  }
 }

@@ -3,101 +3,63 @@ package io.swarm4j.agent.jvm;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ThreadFactory;
-import java.util.function.Consumer;
+import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The threads of a task and what it has opened, which are taken away when it ends. Thread-safe. */
+/** The resources that a task owns, which are closed when it ends. Thread-safe. */
 final class Belongings {
   private static final Logger LOG = LoggerFactory.getLogger(Belongings.class);
 
   private final String task;
-  private final ThreadFactory threads;
-  private final Consumer<Throwable> failed;
   private final ArrayDeque<AutoCloseable> owned = new ArrayDeque<>();
-  private final List<Thread> running = new ArrayList<>();
+  private final List<OwnedExecutor> shutDown = new ArrayList<>();
   private boolean over;
 
-  /**
-   * Of a task that has nothing yet.
-   *
-   * @param failed gets what its threads end with
-   */
-  Belongings(String task, ThreadFactory threads, Consumer<Throwable> failed) {
+  Belongings(String task) {
     this.task = task;
-    this.threads = threads;
-    this.failed = failed;
   }
 
-  <T extends AutoCloseable> T own(T resource) {
+  /** Takes a resource; one that comes after {@link #seal} is closed at once. */
+  void own(AutoCloseable resource) {
+    // From Java 19 on executors can be closed, but that waits for their work instead of ending it.
+    AutoCloseable closing =
+        resource instanceof ExecutorService executor ? new OwnedExecutor(executor) : resource;
     synchronized (this) {
       if (!over) {
-        owned.add(resource);
-        return resource;
+        owned.add(closing);
+        return;
       }
     }
-    close(resource);
-    return resource;
+    close(closing);
   }
 
-  /** A resource is closed: it need not be taken away in the end. */
+  /** A resource is closed: it need not be closed in the end. */
   synchronized void disown(AutoCloseable closed) {
     owned.remove(closed);
   }
 
-  Thread spawn(Runnable work) {
-    Thread thread = threads.newThread(() -> guarded(work));
-    synchronized (this) {
-      running.removeIf(Belongings::hasEnded);
-      running.add(thread);
-      thread.start();
-      if (over) {
-        thread.interrupt();
-      }
-    }
-    return thread;
+  /** Takes no more resources; returns whether there are any to close. */
+  synchronized boolean seal() {
+    over = true;
+    return !owned.isEmpty();
   }
 
-  private void guarded(Runnable work) {
-    try {
-      work.run();
-    } catch (ExitSignal asked) {
-      LOG.debug("a thread of task={} ended the task", task);
-    } catch (Throwable failure) {
-      failed.accept(failure);
-    }
-  }
-
-  private static boolean hasEnded(Thread thread) {
-    return thread.getState() == Thread.State.TERMINATED;
-  }
-
-  /** Its threads that have not ended. */
-  synchronized List<Thread> threadsAlive() {
-    running.removeIf(Belongings::hasEnded);
-    return List.copyOf(running);
-  }
-
-  /** Closes all that is open, the newest first, and interrupts all threads but the caller's. */
-  void takeAway() {
+  /** Closes all that is open, the newest first. */
+  void closeAll() {
     for (AutoCloseable next = newest(); next != null; next = newest()) {
       close(next);
     }
-    for (Thread thread : threadsAlive()) {
-      if (thread != Thread.currentThread()) {
-        thread.interrupt();
-      }
-    }
   }
 
-  /** The same, for all that is yet to come, too. */
-  void end() {
+  /** The executors that were shut down and still run work. */
+  List<ExecutorService> busyExecutors() {
+    List<OwnedExecutor> all;
     synchronized (this) {
-      over = true;
+      all = List.copyOf(shutDown);
     }
-    takeAway();
+    return all.stream().filter(OwnedExecutor::isBusy).map(OwnedExecutor::executor).toList();
   }
 
   private synchronized @Nullable AutoCloseable newest() {
@@ -105,9 +67,14 @@ final class Belongings {
   }
 
   private void close(AutoCloseable resource) {
+    if (resource instanceof OwnedExecutor executor) {
+      synchronized (this) {
+        shutDown.add(executor);
+      }
+    }
     try {
       resource.close();
-    } catch (Exception fault) {
+    } catch (Exception | ExitSignal | AssertionError fault) {
       LOG.debug("task={} could not close {}", task, resource, fault);
     }
   }

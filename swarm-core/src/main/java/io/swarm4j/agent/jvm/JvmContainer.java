@@ -22,13 +22,13 @@ import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +38,6 @@ import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -46,14 +45,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A task of the in-JVM runtime. */
 final class JvmContainer extends SteppedContainer {
-  /** How long code may take to end after all was taken away from it. */
-  private static final Duration LAST_CHANCE = Duration.ofMillis(500);
-
   /**
    * How long code that has started may take until it listens, before it is counted as running
    * nevertheless: whoever is told that a task runs may want to connect to it.
    */
   private static final Duration LISTEN_LIMIT = Duration.ofSeconds(1);
+
+  /** How often a fenced task looks whether the threads of its predecessor have ended. */
+  private static final Duration FENCE_POLL = Duration.ofMillis(100);
 
   private static final int KILLED = 137;
 
@@ -63,24 +62,34 @@ final class JvmContainer extends SteppedContainer {
   private final TaskContext context;
   private final JvmRuntime runtime;
   private final BlockingWork work;
-  private final ThreadFactory threads;
+  private final Time time;
+  private final String threadName;
   private final TaskLog log;
   private final AtomicInteger probesRunning = new AtomicInteger();
   private volatile @Nullable Entry image;
   private volatile @Nullable LiveTask live;
+  private volatile Consumer<String> onLinger = why -> {};
+  private volatile Consumer<Reason> onProgress = reason -> {};
+
+  // of the loop alone
+  private final CompletableFuture<Void> slotFree = new CompletableFuture<>();
+  private boolean lingers;
+  private boolean abandoned;
 
   JvmContainer(
       TaskContext context,
       JvmRuntime runtime,
       Loop loop,
       BlockingWork work,
-      ThreadFactory threads,
+      Time time,
+      String threadName,
       TaskLog log) {
     super(context.task().id(), context.name(), loop);
     this.context = context;
     this.runtime = runtime;
     this.work = work;
-    this.threads = threads;
+    this.time = time;
+    this.threadName = threadName;
     this.log = log;
   }
 
@@ -101,7 +110,33 @@ final class JvmContainer extends SteppedContainer {
               + ")";
       throw new TaskFailure(new Reason.Image(spec().image(), text), text);
     }
-    return CompletableFuture.completedFuture(null);
+    awaitFreeSlot(null);
+    return slotFree;
+  }
+
+  private void awaitFreeSlot(@Nullable TaskId told) {
+    Optional<TaskId> predecessor =
+        context.service().isFenced() && !slotFree.isDone()
+            ? TaskThreads.predecessorOf(context.task())
+            : Optional.empty();
+    if (predecessor.isEmpty()) {
+      slotFree.complete(null);
+      return;
+    }
+    if (!predecessor.get().equals(told)) {
+      onProgress.accept(new Reason.AwaitingPredecessor(predecessor.get()));
+    }
+    loop().schedule(FENCE_POLL, () -> awaitFreeSlot(predecessor.get()));
+  }
+
+  @Override
+  protected void abandonPreparation() {
+    slotFree.complete(null);
+  }
+
+  @Override
+  public void onProgress(Consumer<Reason> listener) {
+    onProgress = listener;
   }
 
   @Override
@@ -109,8 +144,12 @@ final class JvmContainer extends SteppedContainer {
     Entry found = prepared();
     JvmImage code = entryPoint(found);
     TreeSet<Integer> ports = declaredPorts(found);
+    List<Object> entryPoints = new ArrayList<>(found.commands().values());
+    entryPoints.add(found.code());
+    TaskThreads threads = new TaskThreads(time, threadName, new ThreadOwnership(entryPoints));
     LiveTask started =
-        new LiveTask(context, args(), ports, log, threads, this::allTakenAway, this::hasEnded);
+        new LiveTask(
+            context, args(), ports, log, time, threads, work, this::lingers, this::hasEnded);
     live = started;
     CompletableFuture<@Nullable Void> serving = started.start(code);
     Timer patience = loop().schedule(LISTEN_LIMIT, () -> serving.complete(null));
@@ -178,8 +217,44 @@ final class JvmContainer extends SteppedContainer {
     return List.copyOf(all);
   }
 
-  private void allTakenAway() {
-    loop().schedule(LAST_CHANCE, () -> ending(LiveTask::abandon));
+  @Override
+  public void onLinger(Consumer<String> listener) {
+    onLinger = listener;
+  }
+
+  private void lingers(String why) {
+    onLinger.accept(why);
+    loop()
+        .execute(
+            () -> {
+              lingers = true;
+              leaveBehind();
+            });
+  }
+
+  /** The runtime is closed: threads that do not end in time are no longer waited for. */
+  void abandon() {
+    loop()
+        .execute(
+            () -> {
+              abandoned = true;
+              leaveBehind();
+            });
+  }
+
+  private void leaveBehind() {
+    LiveTask task = live;
+    if (lingers && abandoned && task != null) {
+      lingers = false;
+      task.kill();
+      work.execute(task::abandon);
+    }
+  }
+
+  /** See {@link Listeners#silence}. */
+  AutoCloseable silence() {
+    LiveTask task = live;
+    return task == null || exit().toCompletableFuture().isDone() ? () -> {} : task.silence();
   }
 
   @Override
@@ -195,7 +270,7 @@ final class JvmContainer extends SteppedContainer {
   private void ending(Consumer<LiveTask> step) {
     LiveTask task = live;
     if (task != null) {
-      work.execute(() -> step.accept(task));
+      step.accept(task);
     }
   }
 
@@ -224,10 +299,10 @@ final class JvmContainer extends SteppedContainer {
     return List.copyOf(ports);
   }
 
-  /** Threads of its code that have not ended. */
-  List<Thread> threadsAlive() {
+  /** Threads of its code that have done their work and may not have died yet. */
+  List<Thread> dyingThreads() {
     LiveTask task = live;
-    return task == null ? List.of() : task.threadsAlive();
+    return task == null ? List.of() : task.threads().dying();
   }
 
   @Override
@@ -366,8 +441,12 @@ final class JvmContainer extends SteppedContainer {
   @Override
   public CompletionStage<Void> signal(String name) {
     LiveTask task = live;
-    if (task != null) {
-      task.signal(name);
+    try {
+      if (task != null) {
+        task.signal(name);
+      }
+    } catch (TaskFailure refused) {
+      return CompletableFuture.failedFuture(refused);
     }
     return CompletableFuture.completedFuture(null);
   }
@@ -384,12 +463,10 @@ final class JvmContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<Usage> usage() {
-    List<Thread> alive = threadsAlive();
-    ThreadMXBean beans = ManagementFactory.getThreadMXBean();
-    long nanos =
-        beans.isThreadCpuTimeSupported()
-            ? alive.stream().mapToLong(t -> Math.max(0, beans.getThreadCpuTime(t.getId()))).sum()
-            : 0;
-    return CompletableFuture.completedFuture(new Usage(nanos, 0, alive.size()));
+    LiveTask task = live;
+    return CompletableFuture.completedFuture(
+        task == null
+            ? new Usage(0, 0, 0)
+            : new Usage(task.threads().cpuNanos(), 0, task.threads().count()));
   }
 }

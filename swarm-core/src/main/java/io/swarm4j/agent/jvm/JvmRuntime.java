@@ -12,10 +12,12 @@ import io.swarm4j.agent.TaskLog;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,11 +28,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs tasks as Java code in this JVM.
  *
- * <p>A task that ignores its stop signal is counted as ended after its grace with exit code 137;
- * its threads, which Java cannot end, are named in the log and left behind. What a task uses of the
- * heap is not known, so {@code usage} tells CPU time and threads only. Mounts, users, privileges
- * and limits have no effect; there is no standard input, so who attaches sees output only, and a
- * command runs with the task's own environment, working directory and user. Needs real time.
+ * <p>A task has ended when its threads have; see {@link JvmTask}. Only {@link #close} gives up on a
+ * thread, which Java cannot end: it names it in the log and leaves it behind. What a task uses of
+ * the heap is not known, so {@code usage} tells CPU time and threads only. Mounts, users,
+ * privileges and limits have no effect; there is no standard input, so who attaches sees output
+ * only, and a command runs with the task's own environment, working directory and user. Needs real
+ * time.
  */
 public final class JvmRuntime implements Runtime {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
@@ -83,8 +86,7 @@ public final class JvmRuntime implements Runtime {
   public Container create(TaskContext task) {
     TaskLog log = new TaskLog(new MemoryLogStorage(logLines, logBytes), time, work);
     JvmContainer container =
-        new JvmContainer(
-            task, this, loop, work, time.newThreads(threadPrefix + "-" + task.name()), log);
+        new JvmContainer(task, this, loop, work, time, threadPrefix + "-" + task.name(), log);
     containers.add(container);
     return container;
   }
@@ -96,11 +98,19 @@ public final class JvmRuntime implements Runtime {
   }
 
   @Override
+  public Map<TaskId, AutoCloseable> silence() {
+    Map<TaskId, AutoCloseable> held = new LinkedHashMap<>();
+    containers.all().forEach(container -> held.put(container.task(), container.silence()));
+    return held;
+  }
+
+  @Override
   public void close() {
     if (!containers.shut()) {
       return;
     }
     List<JvmContainer> open = containers.all();
+    open.forEach(JvmContainer::abandon);
     containers.removeAll(loop, CLOSE_LIMIT);
     if (!loop.isCurrent()) {
       open.forEach(JvmRuntime::join);
@@ -111,7 +121,7 @@ public final class JvmRuntime implements Runtime {
 
   private static void join(JvmContainer container) {
     try {
-      for (Thread thread : container.threadsAlive()) {
+      for (Thread thread : container.dyingThreads()) {
         if (thread != Thread.currentThread()) {
           thread.join(JOIN_MILLIS);
         }

@@ -13,9 +13,19 @@ import java.nio.channels.ServerSocketChannel;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
-/** The task that runs Java code, and its environment. Thread-safe. */
+/**
+ * The task that runs Java code, and its environment. Thread-safe.
+ *
+ * <p>When its code returns, throws or is killed, what it {@linkplain #own owns} is closed and its
+ * threads are interrupted. It has ended when they have; until then it is {@linkplain
+ * io.swarm4j.model.TaskStatus#isStopping stopping}. Its threads are those of {@link #spawn} and the
+ * platform threads that they start, with three exceptions: threads that the JDK shares, such as the
+ * common pool; workers that have nothing to do; and named daemon threads, as libraries start them,
+ * while they run no code of the image. Virtual threads count if their executor is owned.
+ */
 public interface JvmTask {
 
   /** Name of the callback probe that answers what {@link #unhealthy} and {@link #healthy} said. */
@@ -163,30 +173,53 @@ public interface JvmTask {
    */
   byte[] config(String target);
 
-  /** Whether the task should stop. */
+  /** Whether the task should stop. Like {@link #awaitStop}, it does not return after a kill. */
   boolean stopping();
 
   /**
-   * Waits until the task should stop.
+   * Waits until the task should stop. A kill, or the halt of its node, is no orderly stop: then
+   * this throws an error that the code should not catch.
    *
    * @throws InterruptedException if the thread is interrupted for another reason
    */
   void awaitStop() throws InterruptedException;
 
-  /** Runs {@code hook} when the task should stop, before its thread is interrupted. */
+  /**
+   * Runs {@code hook} when the task should stop, before its thread is interrupted. After a kill or
+   * the end of its code the hook runs only as a last resort: if threads remain that an interrupt
+   * does not end.
+   */
   void onStop(Runnable hook);
 
   /**
    * Runs {@code hook}, on a thread of its own, whenever the task gets a signal such as {@code HUP}.
-   * Without a hook, such signals are ignored.
+   * Without a hook, INT, QUIT and TERM stop the task, signals that would freeze it are refused, and
+   * others are ignored. KILL and STOP reach no hook.
    */
   void onSignal(String signal, Runnable hook);
 
   /** Runs {@code hook}, on a thread of its own, whenever secrets or configs were replaced. */
   void onFileChange(Runnable hook);
 
-  /** Closes {@code resource} when the task has ended, the last one first. */
+  /**
+   * Closes {@code resource} when the task ends, however it does; the last one first. An executor is
+   * ended by {@link ExecutorService#shutdownNow}.
+   */
   <T extends AutoCloseable> T own(T resource);
+
+  /**
+   * Owns executors, which are not {@link AutoCloseable} before Java 19. The task has not ended
+   * until they have terminated.
+   *
+   * @return {@code executor}
+   */
+  default <T extends ExecutorService> T own(T executor, ExecutorService... more) {
+    own(new OwnedExecutor(executor));
+    for (ExecutorService other : more) {
+      own(new OwnedExecutor(other));
+    }
+    return executor;
+  }
 
   /** Starts another thread of the task. It is interrupted when the task ends. */
   Thread spawn(Runnable work);

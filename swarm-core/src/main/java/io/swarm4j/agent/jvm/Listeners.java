@@ -3,17 +3,19 @@ package io.swarm4j.agent.jvm;
 import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.SilentPort;
 import io.swarm4j.model.Ip;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.net.ServerSocket;
 import java.nio.channels.ServerSocketChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,11 @@ final class Listeners {
   private final Set<Integer> awaited;
   private final TreeSet<Integer> ports = new TreeSet<>();
   private final CompletableFuture<@Nullable Void> serving = new CompletableFuture<>();
+  private final Set<ServedSocket> connections = ConcurrentHashMap.newKeySet();
   private Consumer<Integer> onPort = port -> {};
+
+  /** Sockets that stay open, because the system would tell clients that they are closed. */
+  private volatile @Nullable Belongings silence;
 
   /**
    * Of a task that listens on nothing yet.
@@ -53,19 +59,30 @@ final class Listeners {
 
   List<ServerSocketChannel> listenAll(int port) throws IOException {
     List<ServerSocketChannel> channels = new ArrayList<>();
-    int chosen = port;
-    for (InetAddress address : task.addresses()) {
+    List<ServerSocket> sockets = new ArrayList<>();
+    for (int i = 0; i < task.addresses().size(); i++) {
       ServerSocketChannel channel = task.own(ServerSocketChannel.open());
-      channel.bind(new InetSocketAddress(address, shared == null ? chosen : 0));
-      int actual = ((InetSocketAddress) channel.getLocalAddress()).getPort();
+      channels.add(channel);
+      sockets.add(channel.socket());
+    }
+    bind(sockets, port);
+    return channels;
+  }
+
+  /** Binds one socket to each of the task's addresses. */
+  private void bind(List<? extends ServerSocket> sockets, int port) throws IOException {
+    List<InetAddress> addresses = task.addresses();
+    int chosen = port;
+    for (int i = 0; i < sockets.size(); i++) {
+      ServerSocket socket = sockets.get(i);
+      socket.bind(new InetSocketAddress(addresses.get(i), shared == null ? chosen : 0));
+      int actual = socket.getLocalPort();
       chosen = shared == null || chosen == 0 ? actual : chosen;
       if (shared != null) {
         shared.opened(assigned, chosen, actual);
       }
-      channels.add(channel);
     }
     listening(chosen);
-    return channels;
   }
 
   /** Tells {@code listener} of each port that is open, now and later. */
@@ -92,40 +109,67 @@ final class Listeners {
     }
   }
 
+  /** From now on clients hear nothing, not even of the task's end, until the result is closed. */
+  AutoCloseable silence() {
+    Belongings kept = new Belongings(task.name());
+    silence = kept;
+    connections.forEach(connection -> kept.own(connection.silence()));
+    return () -> {
+      kept.seal();
+      kept.closeAll();
+    };
+  }
+
   /** The task has ended, and with it whatever listened. */
   void end() {
+    Belongings kept = silence;
     if (shared != null) {
       assigned.forEach(shared::closed);
+    } else if (kept != null && !assigned.isEmpty()) {
+      for (InetAddress address : task.addresses()) {
+        ports().forEach(port -> kept.own(new SilentPort(new InetSocketAddress(address, port))));
+      }
     }
   }
 
   void serve(int port, JvmTask.ConnectionHandler handler) throws IOException {
-    for (ServerSocketChannel channel : listenAll(port)) {
-      task.spawn(() -> accept(channel, handler));
+    List<ServedSocket.Server> servers = new ArrayList<>();
+    for (int i = 0; i < task.addresses().size(); i++) {
+      servers.add(task.own(new ServedSocket.Server()));
     }
+    bind(servers, port);
+    servers.forEach(server -> task.spawn(() -> accept(server, handler)));
   }
 
-  private void accept(ServerSocketChannel channel, JvmTask.ConnectionHandler handler) {
+  private void accept(ServedSocket.Server server, JvmTask.ConnectionHandler handler) {
     try {
       while (true) {
-        Socket socket = task.own(channel.accept().socket());
-        task.spawn(() -> handle(socket, handler));
+        ServedSocket socket = server.accept();
+        connections.add(socket);
+        Belongings kept = silence;
+        if (kept == null) {
+          task.own(socket);
+          task.spawn(() -> handle(socket, handler));
+        } else {
+          kept.own(socket.silence());
+        }
       }
     } catch (IOException closed) {
-      if (!task.stopping()) {
+      if (!task.isEnding()) {
         task.err().println("no longer accepts connections: " + closed);
       }
     }
   }
 
-  private void handle(Socket socket, JvmTask.ConnectionHandler handler) {
+  private void handle(ServedSocket socket, JvmTask.ConnectionHandler handler) {
     try (socket) {
       handler.handle(socket);
     } catch (Exception failure) {
-      if (!task.stopping()) {
+      if (!task.isEnding()) {
         task.err().println("connection from " + socket.getRemoteSocketAddress() + ": " + failure);
       }
     } finally {
+      connections.remove(socket);
       task.disown(socket);
     }
   }

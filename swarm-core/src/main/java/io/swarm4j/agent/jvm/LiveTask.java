@@ -6,9 +6,12 @@ import io.swarm4j.agent.PortMap;
 import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -21,11 +24,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -36,8 +40,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A run of an image's code: its threads, what it has opened, and how it ends.
  *
- * <p>It ends once, by whichever comes first: the code returns or throws, it calls {@link #exit}, or
- * it is abandoned because it does not react.
+ * <p>Its outcome is decided once, by whichever comes first: the code returns or throws, it calls
+ * {@link #exit}, or it is killed. It has ended when the {@link Teardown} that follows is over.
  */
 final class LiveTask implements JvmTask {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTask.class);
@@ -47,17 +51,23 @@ final class LiveTask implements JvmTask {
   /** Signals that end a program unless it minds them. */
   private static final Set<String> ENDING = Set.of("INT", "QUIT", "TERM");
 
+  /** Signals that freeze a program unless it minds them. */
+  private static final Set<String> FREEZING = Set.of("TSTP", "TTIN", "TTOU");
+
+  private static final Map<String, String> NUMBERED =
+      Map.of("1", "HUP", "2", "INT", "3", "QUIT", "9", "KILL", "15", "TERM", "19", "STOP");
+
   private final TaskContext context;
   private final List<String> args;
   private final TaskLog log;
-  private final Runnable dying;
+  private final Executor work;
+  private final Consumer<String> lingering;
   private final Consumer<Exit> ended;
   private final TaskInput input = new TaskInput();
   private final PrintStream out;
   private final PrintStream err;
 
   private final Object lock = new Object();
-  private final List<Runnable> stopHooks = new ArrayList<>();
   private final Map<String, BooleanSupplier> checks = new LinkedHashMap<>();
 
   /** Clients take the first address of a name: it is another one each time. */
@@ -67,8 +77,10 @@ final class LiveTask implements JvmTask {
   private final PayloadFiles files;
   private final Listeners listeners;
   private final Belongings belongings;
+  private final TaskThreads threads;
+  private final Teardown teardown;
   private @Nullable Thread main;
-  private @Nullable Integer wantedCode;
+  private @Nullable Exit outcome;
   private String unhealthy = "";
   private boolean stopping;
   private boolean awaitsStop;
@@ -78,8 +90,8 @@ final class LiveTask implements JvmTask {
    * Of a task that has not started.
    *
    * @param awaitedPorts what it listens on once it serves
-   * @param dying called when everything was taken away from the code; to be followed by {@link
-   *     #abandon} after a while
+   * @param work where the teardown runs, which blocks
+   * @param lingering hears which threads keep it from ending
    * @param ended gets the outcome, once
    */
   LiveTask(
@@ -87,16 +99,21 @@ final class LiveTask implements JvmTask {
       List<String> args,
       Set<Integer> awaitedPorts,
       TaskLog log,
-      ThreadFactory threads,
-      Runnable dying,
+      Time time,
+      TaskThreads threads,
+      Executor work,
+      Consumer<String> lingering,
       Consumer<Exit> ended) {
     this.context = context;
     this.files = new PayloadFiles(context);
     this.listeners = new Listeners(this, context, awaitedPorts);
-    this.belongings = new Belongings(context.name(), threads, this::threadFailed);
+    this.belongings = new Belongings(context.name());
+    this.threads = threads;
+    this.teardown = new Teardown(context.name(), time, threads, belongings);
     this.args = args;
     this.log = log;
-    this.dying = dying;
+    this.work = work;
+    this.lingering = lingering;
     this.ended = ended;
     this.out = print(Stream.STDOUT);
     this.err = print(Stream.STDERR);
@@ -113,7 +130,7 @@ final class LiveTask implements JvmTask {
    */
   CompletableFuture<@Nullable Void> start(JvmImage code) {
     synchronized (lock) {
-      main = spawn(() -> end(run(code)));
+      main = spawn(() -> decide(run(code)));
     }
     return listeners.serving();
   }
@@ -121,33 +138,46 @@ final class LiveTask implements JvmTask {
   private Exit run(JvmImage code) {
     try {
       code.run(this);
-      return exit(0, "");
+      return new Exit(0, false, "");
     } catch (ExitSignal signal) {
-      return exit(0, "");
+      return new Exit(0, false, "");
     } catch (OutOfMemoryError full) {
       return new Exit(KILLED, true, String.valueOf(full.getMessage()));
     } catch (Throwable failure) {
-      if (stopping()) {
-        return exit(TERMINATED, "");
+      if (isEnding()) {
+        return new Exit(TERMINATED, false, "");
       }
-      if (!exitWanted()) {
-        failure.printStackTrace(err);
-      }
-      return exit(1, failure.toString());
+      failure.printStackTrace(err);
+      return new Exit(1, false, failure.toString());
     }
   }
 
-  /** The outcome, unless the task asked for another one. */
-  private Exit exit(int code, String message) {
+  /** Sets the outcome and begins the teardown, unless that has happened before. */
+  private void decide(Exit exit) {
     synchronized (lock) {
-      return wantedCode == null ? new Exit(code, false, message) : new Exit(wantedCode, false, "");
+      stopping = true;
+      lock.notifyAll();
+      if (outcome != null) {
+        return;
+      }
+      outcome = exit;
+    }
+    work.execute(() -> tearDown(exit));
+  }
+
+  private void tearDown(Exit exit) {
+    try {
+      input.close();
+      teardown.run(this::lingers);
+      end(exit);
+    } catch (InterruptedException runtimeClosed) {
+      abandon();
     }
   }
 
-  private boolean exitWanted() {
-    synchronized (lock) {
-      return wantedCode != null;
-    }
+  private void lingers(String why) {
+    listeners.serving().complete(null);
+    lingering.accept(why);
   }
 
   private void end(Exit exit) {
@@ -156,27 +186,36 @@ final class LiveTask implements JvmTask {
         return;
       }
       over = true;
-      stopping = true;
-      lock.notifyAll();
     }
     listeners.serving().complete(null);
-    belongings.end();
     listeners.end();
-    input.close();
     out.close();
     err.close();
     log.end();
     ended.accept(exit);
   }
 
-  /** Asks the code to end; blocks while its hooks run. */
+  /** Asks the code to end. */
   void stop() {
-    List<Runnable> hooks;
     synchronized (lock) {
-      hooks = List.copyOf(stopHooks);
+      if (stopping) {
+        return;
+      }
       stopping = true;
+      List<Runnable> hooks = teardown.takeHooks();
+      if (hooks.isEmpty()) {
+        wakeMain();
+      } else {
+        teardown.clean(
+            () -> {
+              hooks.forEach(Runnable::run);
+              wakeMain();
+            });
+      }
     }
-    hooks.forEach(this::runHook);
+  }
+
+  private void wakeMain() {
     synchronized (lock) {
       // Under the lock: code that is about to await its stop is either seen or not yet in there.
       if (!awaitsStop && main != null) {
@@ -189,44 +228,45 @@ final class LiveTask implements JvmTask {
   private void runHook(Runnable hook) {
     try {
       hook.run();
-    } catch (RuntimeException fault) {
+    } catch (ExitSignal asked) {
+      LOG.debug("a stop hook of task={} ended the task", name());
+    } catch (RuntimeException | Error fault) {
       fault.printStackTrace(err);
     }
   }
 
-  /** Takes everything away from the code, so that it ends if it can. */
+  /** Ends the code without an orderly stop, as far as Java can. */
   void kill() {
-    terminate(KILLED);
-  }
-
-  private void terminate(int code) {
     synchronized (lock) {
-      stopping = true;
-      wantedCode = wantedCode == null ? code : wantedCode;
-      lock.notifyAll();
+      teardown.kill();
+      decide(new Exit(KILLED, false, ""));
     }
-    belongings.takeAway();
-    dying.run();
   }
 
-  /** Counts the task as ended though its code still runs; without effect if it has ended. */
+  /** Counts the task as ended though threads still run, because its runtime is closed. */
   void abandon() {
-    boolean gone;
+    Exit exit;
     synchronized (lock) {
-      gone = over;
+      if (over) {
+        return;
+      }
+      exit = outcome;
     }
-    if (!gone) {
-      LOG.warn(
-          "task={} does not react to interruption: its threads {} are left behind",
-          context.name(),
-          threadsAlive().stream().map(Thread::getName).toList());
-      end(exit(KILLED, ""));
+    String left = teardown.describe();
+    if (!left.isEmpty()) {
+      threads.leaveBehind(context.task());
+      LOG.warn("task={} is left behind: {}", name(), left);
     }
+    end(exit == null ? new Exit(KILLED, false, "") : exit);
   }
 
-  /** Its threads that have not ended. */
-  List<Thread> threadsAlive() {
-    return belongings.threadsAlive();
+  /** See {@link Listeners#silence}. */
+  AutoCloseable silence() {
+    return listeners.silence();
+  }
+
+  TaskThreads threads() {
+    return threads;
   }
 
   /** The ports that it listens on. */
@@ -368,7 +408,22 @@ final class LiveTask implements JvmTask {
   @Override
   public boolean stopping() {
     synchronized (lock) {
+      unwindIfKilled();
       return stopping;
+    }
+  }
+
+  /** Whether it should stop, or has stopped. */
+  boolean isEnding() {
+    synchronized (lock) {
+      return stopping;
+    }
+  }
+
+  /** Killed code is not to take its end for an orderly stop, and clean up. */
+  private void unwindIfKilled() {
+    if (teardown.isKilled() && threads.isCurrent() && !teardown.cleans(Thread.currentThread())) {
+      throw new ExitSignal(KILLED);
     }
   }
 
@@ -376,7 +431,7 @@ final class LiveTask implements JvmTask {
   public void awaitStop() throws InterruptedException {
     synchronized (lock) {
       boolean isMain = Thread.currentThread() == main;
-      awaitsStop = isMain;
+      awaitsStop |= isMain;
       try {
         while (!stopping) {
           lock.wait();
@@ -386,28 +441,25 @@ final class LiveTask implements JvmTask {
         }
       } catch (InterruptedException interrupted) {
         if (!stopping) {
-          awaitsStop = false;
+          awaitsStop &= !isMain;
           throw interrupted;
         }
       }
+      unwindIfKilled();
     }
   }
 
   @Override
   public void onStop(Runnable hook) {
-    synchronized (lock) {
-      if (!stopping) {
-        stopHooks.add(hook);
-        return;
-      }
+    if (!teardown.addHook(() -> runHook(hook))) {
+      hook.run();
     }
-    hook.run();
   }
 
   @Override
   public void onSignal(String signal, Runnable hook) {
     synchronized (lock) {
-      signalHooks.computeIfAbsent(signal, name -> new ArrayList<>()).add(hook);
+      signalHooks.computeIfAbsent(signalName(signal), name -> new ArrayList<>()).add(hook);
     }
   }
 
@@ -416,16 +468,38 @@ final class LiveTask implements JvmTask {
     files.onChange(hook);
   }
 
-  /** Lets the code know of a signal; those that end a program end code that asks for none. */
-  void signal(String name) {
+  /**
+   * Lets the code know of a signal; those that end a program end code that asks for none.
+   *
+   * @throws TaskFailure if the signal would freeze a program
+   */
+  void signal(String signal) {
+    String name = signalName(signal);
     List<Runnable> hooks;
     synchronized (lock) {
       hooks = List.copyOf(signalHooks.getOrDefault(name, List.of()));
     }
-    if (hooks.isEmpty() && ENDING.contains(name)) {
-      spawn(this::stop);
+    if (name.equals("KILL")) {
+      kill();
+      return;
+    } else if (name.equals("STOP") || (hooks.isEmpty() && FREEZING.contains(name))) {
+      String text =
+          "task "
+              + name()
+              + " is Java code, whose threads cannot be frozen: signal "
+              + name
+              + " needs a task that is a process or a container";
+      throw new TaskFailure(new Reason.StartFailed(text), text);
+    } else if (hooks.isEmpty() && ENDING.contains(name)) {
+      stop();
     }
     hooks.forEach(this::spawn);
+  }
+
+  /** {@code KILL} for {@code kill}, {@code SIGKILL} and {@code 9}. */
+  private static String signalName(String signal) {
+    String name = signal.toUpperCase(Locale.ROOT);
+    return name.startsWith("SIG") ? name.substring(3) : NUMBERED.getOrDefault(name, name);
   }
 
   /** Replaces secrets and configs of the same kind and target. */
@@ -435,7 +509,8 @@ final class LiveTask implements JvmTask {
 
   @Override
   public <T extends AutoCloseable> T own(T resource) {
-    return belongings.own(resource);
+    belongings.own(resource);
+    return resource;
   }
 
   /** A resource is closed: it need not be taken away in the end. */
@@ -444,13 +519,25 @@ final class LiveTask implements JvmTask {
   }
 
   @Override
-  public Thread spawn(Runnable work) {
-    return belongings.spawn(work);
+  public Thread spawn(Runnable code) {
+    Thread thread = threads.spawn(() -> guarded(code));
+    synchronized (lock) {
+      if (outcome != null) {
+        thread.interrupt();
+      }
+    }
+    return thread;
   }
 
-  private void threadFailed(Throwable failure) {
-    if (!stopping()) {
-      failure.printStackTrace(err);
+  private void guarded(Runnable code) {
+    try {
+      code.run();
+    } catch (ExitSignal asked) {
+      LOG.debug("a thread of task={} left its code, because the task ends", name());
+    } catch (Throwable failure) {
+      if (!isEnding()) {
+        failure.printStackTrace(err);
+      }
     }
   }
 
@@ -475,7 +562,7 @@ final class LiveTask implements JvmTask {
 
   @Override
   public void exit(int code) {
-    terminate(code);
+    decide(new Exit(code, false, ""));
     throw new ExitSignal(code);
   }
 }

@@ -7,7 +7,9 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.TaskId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
@@ -44,6 +46,11 @@ record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runti
   @Override
   public CompletionStage<List<Container>> recover() {
     return runtime.recover();
+  }
+
+  @Override
+  public Map<TaskId, AutoCloseable> silence() {
+    return runtime.silence();
   }
 
   @Override

@@ -200,17 +200,17 @@ class JvmRuntimeTest {
   }
 
   @Test
-  void exitThatMainIgnoresIsCarriedOutAllTheSame() throws Exception {
+  void exitCodeOfAnotherThreadCountsThoughMainReturnsLater() throws Exception {
     CountDownLatch release = new CountDownLatch(1);
     Container container =
         start(
             task -> {
+              task.own(release::countDown);
               task.spawn(() -> task.exit(9));
               ignoringInterrupts(release);
             });
 
     assertThat(await(container.exit()).code()).isEqualTo(9);
-    release.countDown();
   }
 
   @Test

@@ -266,9 +266,14 @@ public record Convergences(
         job ? completed(service) : tally.completed(),
         verdict.why(),
         verdict.since(),
-        verdict.standing() == Standing.REACHED
-            ? VolumeStanding.awayFromData(view, service)
-            : problems(service));
+        verdict.standing() == Standing.REACHED ? remarks(service) : problems(service));
+  }
+
+  /** What is worth knowing of a service that has converged. */
+  private List<Problem> remarks(Service service) {
+    List<Problem> all = new ArrayList<>(VolumeStanding.awayFromData(view, service));
+    all.addAll(Troubles.stopping(view, service));
+    return all;
   }
 
   /** Counts the tasks of a service by their condition. */

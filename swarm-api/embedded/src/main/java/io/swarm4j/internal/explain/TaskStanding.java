@@ -32,7 +32,9 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     Set<String> problems = new LinkedHashSet<>(); // the same may be known twice
     problems.add(Relocation.remark(view, task));
     problems.add(VolumeHomes.awayFromData(view, task));
-    if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isServing()) {
+    if (task.status().isStopping()) {
+      problems.add(task.status().err());
+    } else if (task.isDesiredAlive() && !task.state().isTerminal() && !task.status().isServing()) {
       problems.add(waits.cause(task));
     }
     problems.removeIf(text -> text.isEmpty() || text.equals(task.status().message()));
@@ -80,7 +82,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
       return ended(task);
     } else if (node != null && node.status().state() != NodeState.READY) {
       return "the swarm waits to hear from " + node.hostname();
-    } else if (!task.isDesiredAlive()) {
+    } else if (!task.isDesiredAlive() || task.status().isStopping()) {
       return node == null ? "the swarm is removing it" : node.hostname() + " is stopping it";
     } else if (task.status().isServing()) {
       Service service = view.service(task.serviceId());

@@ -50,9 +50,25 @@ public final class Troubles {
     List<SlotKey> slots = view.slotsOf(service.id());
     slots.sort(Comparator.naturalOrder());
     slots.forEach(slot -> troubles.slot(slot, steady));
+    troubles.found.addAll(stopping(view, service));
     troubles.nodes();
     ports.forEach(port -> troubles.whole(TaskState.RUNNING, allocation(port), text(port)));
     return troubles.found;
+  }
+
+  /** Tasks that were told to end and cannot; they remain when the service has converged. */
+  static List<Problem> stopping(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .filter(task -> task.status().isStopping() && !task.isDesiredAlive())
+        .map(
+            task ->
+                new Problem(
+                    task.id(),
+                    view.nameOf(task),
+                    task.state(),
+                    task.status().reason(),
+                    "it is stopping: " + task.status().err()))
+        .toList();
   }
 
   private void slot(SlotKey slot, Duration steady) {

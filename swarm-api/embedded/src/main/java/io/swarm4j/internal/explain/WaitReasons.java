@@ -36,7 +36,13 @@ public final class WaitReasons {
       return "";
     } else if (reason instanceof Reason.CrashLoop loop) {
       return "the tasks before it ended early " + loop.failures() + " times in a row";
-    } else if (reason instanceof Reason.AwaitingPredecessor) {
+    } else if (reason instanceof Reason.AwaitingPredecessor waiting) {
+      Task before = view.task(waiting.predecessor());
+      if (before != null
+          && before.status().isStopping()
+          && !before.serviceId().equals(task.serviceId())) {
+        return "the task of the removed service of this name is stopping: " + before.status().err();
+      }
       String awaited = task.status().err(); // the service for lack of which that runs on
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {

@@ -1,0 +1,218 @@
+package io.swarm4j.agent.jvm;
+
+import io.swarm4j.agent.jvm.TaskThreads.Census;
+import io.swarm4j.time.Time;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends the threads of a task: closes what it owns, interrupts them, and waits until they are gone.
+ *
+ * <p>Stop hooks that have not run are the last resort. They run only if threads remain, as those of
+ * an executor do, for which an interrupt is no reason to end.
+ */
+final class Teardown {
+  private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);
+
+  /** How long threads may take to end before they are reported. */
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  /** How long idle threads may take to end by themselves, as those of a closed executor do. */
+  private static final Duration SETTLING = Duration.ofMillis(50);
+
+  private static final long LONGEST_PAUSE_MILLIS = 250;
+  private static final int MOST_THREADS = 3;
+  private static final int MOST_FRAMES = 12;
+
+  private final String task;
+  private final Time time;
+  private final TaskThreads threads;
+  private final Belongings belongings;
+  private final List<Runnable> hooks = new ArrayList<>();
+
+  /** Threads that run hooks or close resources; only a kill cuts them short. */
+  private final Set<Thread> cleaners = new HashSet<>();
+
+  private volatile boolean killed;
+  private boolean hooksTaken;
+
+  Teardown(String task, Time time, TaskThreads threads, Belongings belongings) {
+    this.task = task;
+    this.time = time;
+    this.threads = threads;
+    this.belongings = belongings;
+  }
+
+  /** Adds a stop hook; false if it comes too late, and is left to the caller. */
+  synchronized boolean addHook(Runnable hook) {
+    return !hooksTaken && hooks.add(hook);
+  }
+
+  /** The stop hooks, for the one caller that is to run them. */
+  synchronized List<Runnable> takeHooks() {
+    List<Runnable> taken = List.copyOf(hooks);
+    hooks.clear();
+    hooksTaken = true;
+    return taken;
+  }
+
+  /** Runs code that cleans up on a thread of the task, because it may block like any other. */
+  Thread clean(Runnable work) {
+    synchronized (cleaners) {
+      Thread thread = threads.spawn(work);
+      cleaners.add(thread);
+      return thread;
+    }
+  }
+
+  /** Whether a thread was started by {@link #clean}. */
+  boolean cleans(Thread thread) {
+    synchronized (cleaners) {
+      return cleaners.contains(thread);
+    }
+  }
+
+  /** The task gets no more time to clean up. */
+  void kill() {
+    killed = true;
+  }
+
+  boolean isKilled() {
+    return killed;
+  }
+
+  /**
+   * Blocks until no thread works for the task any more.
+   *
+   * @param lingering hears which threads keep the task from ending, when that takes long
+   */
+  void run(Consumer<String> lingering) throws InterruptedException {
+    Instant begin = time.now();
+    if (belongings.seal()) {
+      Thread closing = clean(belongings::closeAll);
+      closing.join(killed ? SETTLING.toMillis() : PATIENCE.toMillis());
+    }
+    Set<Thread> interrupted = new HashSet<>();
+    List<Thread> told = null;
+    Instant calmSince = null;
+    for (long pause = 2; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+      List<ExecutorService> executors = belongings.busyExecutors();
+      Census census = threads.census();
+      List<Thread> working = census.working();
+      if (working.isEmpty() && census.idle().isEmpty() && belongings.busyExecutors().isEmpty()) {
+        return;
+      }
+      boolean late = hasPassed(begin, PATIENCE);
+      boolean calm =
+          executors.isEmpty() && working.stream().allMatch(ThreadOwnership::waitsForWork);
+      calmSince = !calm ? null : calmSince == null ? time.now() : calmSince;
+      boolean settled = hasPassed(calmSince, SETTLING);
+      if ((settled || late) && runHooks()) {
+        begin = time.now();
+        calmSince = null;
+        pause = 1;
+        continue;
+      } else if (settled && working.isEmpty()) {
+        leave(census.idle());
+        return;
+      } else if (late && !(working.isEmpty() && executors.isEmpty()) && !working.equals(told)) {
+        told = working;
+        lingering.accept(describe(working, executors));
+      }
+      for (Thread thread : working) {
+        if (cleans(thread) ? killed && late : interrupted.add(thread) || late) {
+          thread.interrupt();
+        }
+      }
+      await(census, executors, pause);
+    }
+  }
+
+  private boolean hasPassed(@Nullable Instant since, Duration span) {
+    return since != null && Duration.between(since, time.now()).abs().compareTo(span) >= 0;
+  }
+
+  private boolean runHooks() {
+    List<Runnable> left = takeHooks();
+    if (!left.isEmpty()) {
+      clean(() -> left.forEach(Runnable::run));
+    }
+    return !left.isEmpty();
+  }
+
+  private static void await(Census census, List<ExecutorService> executors, long millis)
+      throws InterruptedException {
+    if (!census.working().isEmpty()) {
+      census.working().get(0).join(millis);
+    } else if (!executors.isEmpty()) {
+      executors.get(0).awaitTermination(millis, TimeUnit.MILLISECONDS);
+    } else if (!census.idle().isEmpty()) {
+      census.idle().get(0).join(Math.min(millis, SETTLING.toMillis()));
+    }
+  }
+
+  private void leave(List<Thread> idle) {
+    List<String> names =
+        idle.stream().filter(thread -> !thread.isDaemon()).map(Thread::getName).toList();
+    if (!names.isEmpty()) {
+      LOG.warn(
+          "task={} has ended and leaves the idle threads {}; pass their executor to JvmTask.own",
+          task,
+          names);
+    }
+  }
+
+  /** What keeps the task from ending now, with stacks; empty if nothing does. */
+  String describe() {
+    return describe(threads.census().working(), belongings.busyExecutors());
+  }
+
+  private static String describe(List<Thread> working, List<ExecutorService> executors) {
+    List<String> parts = new ArrayList<>();
+    working.stream().limit(MOST_THREADS).map(Teardown::describe).forEach(parts::add);
+    if (working.size() > MOST_THREADS) {
+      parts.add((working.size() - MOST_THREADS) + " more threads have not ended");
+    } else if (working.isEmpty()) {
+      executors.forEach(executor -> parts.add("executor " + executor + " has not terminated"));
+    }
+    return String.join("; ", parts);
+  }
+
+  private static String describe(Thread thread) {
+    String remedy =
+        ThreadOwnership.waitsForWork(thread)
+            ? " (pass its executor to JvmTask.own, or cancel its timer)"
+            : "";
+    StackTraceElement[] stack = thread.getStackTrace();
+    // Below a blocking call lie many frames of the JDK; the caller says more than all of them.
+    int caller = 0;
+    while (caller < stack.length && "java.base".equals(stack[caller].getModuleName())) {
+      caller++;
+    }
+    int from = caller == stack.length ? 0 : Math.max(0, caller - MOST_FRAMES / 2);
+    return "thread \""
+        + thread.getName()
+        + "\" has not ended"
+        + remedy
+        + Arrays.stream(stack, from, Math.min(stack.length, from + MOST_FRAMES))
+            .map(Teardown::describe)
+            .collect(Collectors.joining());
+  }
+
+  private static String describe(StackTraceElement frame) {
+    String line = frame.getLineNumber() > 0 ? ":" + frame.getLineNumber() : "";
+    return ", at " + frame.getClassName() + "." + frame.getMethodName() + line;
+  }
+}

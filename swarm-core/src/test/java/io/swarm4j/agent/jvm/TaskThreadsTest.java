@@ -1,0 +1,329 @@
+package io.swarm4j.agent.jvm;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.SECONDS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.testing.TestTask;
+import io.swarm4j.time.RealTime;
+import java.lang.management.ManagementFactory;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A task has ended when its threads have, and ends no threads of others. */
+@Timeout(60)
+class TaskThreadsTest {
+  private final RealTime time = new RealTime();
+  private final CompletableFuture<String> lingers = new CompletableFuture<>();
+  private final CompletableFuture<Thread> worker = new CompletableFuture<>();
+  private final Semaphore release = new Semaphore(0);
+  private JvmRuntime runtime;
+
+  private enum End {
+    STOP,
+    KILL,
+    RETURN,
+    CRASH,
+    EXIT
+  }
+
+  private enum Start {
+    SPAWN,
+    THREAD,
+    NAMED_DAEMON,
+    THREAD_OF_A_THREAD,
+    OWNED_EXECUTOR,
+    EXECUTOR_WITH_HOOK,
+    TIMER_WITH_HOOK
+  }
+
+  @AfterEach
+  void close() {
+    release.release(100);
+    runtime.close();
+  }
+
+  private Container start(JvmImage code) throws Exception {
+    runtime = JvmRuntime.create(time, JvmImages.builder().image("app", code).build());
+    Container container = runtime.create(TestTask.of(ContainerSpec.of("app")).context());
+    container.onLinger(lingers::complete);
+    await(container.start());
+    return container;
+  }
+
+  /** Runs {@code begin} in a task, and then ends the task. */
+  private Container run(JvmImage begin, End end) throws Exception {
+    CountDownLatch begun = new CountDownLatch(1);
+    Container container =
+        start(
+            task -> {
+              begin.run(task);
+              begun.countDown();
+              switch (end) {
+                case STOP, KILL -> task.awaitStop();
+                case CRASH -> throw new IllegalStateException("crash");
+                case EXIT -> task.exit(3);
+                case RETURN -> {}
+              }
+            });
+    begun.await();
+    if (end == End.STOP || end == End.KILL) {
+      container.stop(Duration.ofSeconds(end == End.STOP ? 30 : 0));
+    }
+    return container;
+  }
+
+  private static <T> T await(CompletionStage<T> stage) throws Exception {
+    return stage.toCompletableFuture().get(30, SECONDS);
+  }
+
+  private void note() {
+    worker.complete(Thread.currentThread());
+  }
+
+  private void waitForInterrupt() {
+    note();
+    try {
+      release.acquire();
+    } catch (InterruptedException expected) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void ignoreInterrupts() {
+    note();
+    release.acquireUninterruptibly();
+  }
+
+  private void startWorker(JvmTask task, Start start) throws Exception {
+    switch (start) {
+      case SPAWN -> task.spawn(this::waitForInterrupt);
+      case THREAD -> new Thread(this::waitForInterrupt).start();
+      case NAMED_DAEMON -> new Thread(this::waitForInterrupt, "poller").start();
+      case THREAD_OF_A_THREAD ->
+          new Thread(() -> new Thread(this::waitForInterrupt).start()).start();
+      case OWNED_EXECUTOR -> poll(task.own(Executors.newScheduledThreadPool(2)));
+      case EXECUTOR_WITH_HOOK -> {
+        ScheduledExecutorService pool = Executors.newSingleThreadScheduledExecutor();
+        task.onStop(pool::shutdownNow);
+        poll(pool);
+      }
+      case TIMER_WITH_HOOK -> {
+        Timer timer = new Timer();
+        task.onStop(timer::cancel);
+        timer.schedule(
+            new TimerTask() {
+              @Override
+              public void run() {
+                note();
+              }
+            },
+            0,
+            20);
+      }
+    }
+    worker.get();
+  }
+
+  private void poll(ScheduledExecutorService pool) {
+    var unused = pool.scheduleAtFixedRate(this::note, 0, 20, MILLISECONDS);
+  }
+
+  static Stream<Arguments> ways() {
+    return Stream.of(Start.values())
+        .flatMap(start -> Stream.of(End.values()).map(end -> Arguments.of(start, end)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("ways")
+  void itsThreadsEndWithATask(Start start, End end) throws Exception {
+    await(run(task -> startWorker(task, start), end).exit());
+
+    assertThat(await(worker).isAlive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"KILL", "CRASH"})
+  void aThreadThatIgnoresInterruptsIsNamedAndKeepsItsTaskFromEnding(End end) throws Exception {
+    Container container =
+        run(
+            task -> {
+              new Thread(this::ignoreInterrupts, "billing-query").start();
+              worker.get();
+            },
+            end);
+
+    assertThat(await(lingers)).contains("billing-query", "TaskThreadsTest.ignoreInterrupts");
+    assertThat(container.exit().toCompletableFuture()).isNotDone();
+    release.release();
+    assertThat(await(container.exit()).code()).isEqualTo(end == End.KILL ? 137 : 1);
+  }
+
+  @Test
+  void anExecutorThatNothingEndsIsNamedWithTheRemedy() throws Exception {
+    CompletableFuture<ScheduledExecutorService> pool = new CompletableFuture<>();
+    Container container =
+        run(
+            task -> {
+              pool.complete(Executors.newSingleThreadScheduledExecutor());
+              var unused = pool.get().schedule(this::note, 3600, SECONDS);
+            },
+            End.STOP);
+
+    assertThat(await(lingers)).contains("pool-", "JvmTask.own");
+    await(pool).shutdownNow();
+    await(container.exit());
+  }
+
+  @Test
+  void workOnAnOwnedExecutorCountsWhereverItsThreadsComeFrom() throws Exception {
+    ExecutorService foreignThreads = Executors.newSingleThreadExecutor();
+    Container container =
+        run(
+            task -> {
+              task.own(foreignThreads).execute(this::ignoreInterrupts);
+              worker.get();
+            },
+            End.STOP);
+
+    assertThat(await(lingers)).contains("has not terminated");
+    release.release();
+    await(container.exit());
+    assertThat(foreignThreads.isTerminated()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"STOP", "KILL"})
+  void threadsThatServeOthersAreNeitherAwaitedNorInterrupted(End end) throws Exception {
+    ExecutorService ofTheHost = Executors.newSingleThreadExecutor();
+    List<ExecutorService> ofALibrary = new ArrayList<>();
+    List<Future<?>> foreign = new ArrayList<>();
+    FutureTask<Void> never = new FutureTask<>(() -> null);
+    Container container =
+        run(
+            task -> {
+              foreign.add(ofTheHost.submit(this::waitForInterrupt));
+              foreign.add(ForkJoinPool.commonPool().submit(this::waitForInterrupt));
+              FutureTask<Void> ofTheSwarm = new FutureTask<>(this::waitForInterrupt, null);
+              time.newThreads("swarm").newThread(ofTheSwarm).start();
+              foreign.add(ofTheSwarm);
+              ofALibrary.add(Executors.newCachedThreadPool());
+              ofALibrary.add(
+                  Executors.newScheduledThreadPool(1, job -> new Thread(job, "cleaner")));
+              for (ExecutorService pool : ofALibrary) {
+                pool.submit(() -> {}).get();
+              }
+              foreign.add(
+                  ((ScheduledExecutorService) ofALibrary.get(1)).schedule(never, 3600, SECONDS));
+              var unused = HttpClient.newHttpClient();
+              CompletableFuture.runAsync(
+                      () -> {}, CompletableFuture.delayedExecutor(1, MILLISECONDS, Runnable::run))
+                  .get();
+            },
+            end);
+
+    await(container.exit());
+
+    assertThat(foreign).hasSize(4).noneMatch(Future::isDone);
+    for (ExecutorService pool : ofALibrary) {
+      assertThat(pool.submit(() -> "works").get()).isEqualTo("works");
+      pool.shutdownNow();
+    }
+    ofTheHost.shutdown();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"awaitStop", "stopping", "hook"})
+  void killedCodeDoesNotCleanUp(String way) throws Exception {
+    AtomicBoolean saved = new AtomicBoolean();
+    CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    Container container =
+        start(
+            task -> {
+              task.own(() -> closed.complete(true));
+              if (way.equals("hook")) {
+                task.onStop(() -> saved.set(true));
+              }
+              note();
+              while (way.equals("stopping") && !task.stopping()) {
+                Thread.onSpinWait();
+              }
+              if (!way.equals("stopping")) {
+                task.awaitStop();
+              }
+              saved.set(true);
+            });
+    await(worker);
+
+    await(container.signal("KILL"));
+
+    assertThat(await(container.exit()).code()).isEqualTo(137);
+    assertThat(closed).isCompleted();
+    assertThat(saved).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"STOP", "SIGSTOP", "stop", "19", "TSTP"})
+  void aSignalThatWouldFreezeItIsRefused(String signal) throws Exception {
+    Container container = start(JvmTask::awaitStop);
+
+    assertThatThrownBy(() -> await(container.signal(signal)))
+        .hasMessageContaining("cannot be frozen");
+  }
+
+  @Test
+  void cpuTimeOfThreadsThatHaveEndedStaysCounted() throws Exception {
+    long nanos = MILLISECONDS.toNanos(30);
+    Runnable compute =
+        () -> {
+          while (ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() < nanos) {
+            Thread.onSpinWait();
+          }
+        };
+    Container container =
+        start(
+            task -> {
+              task.spawn(compute).join();
+              new Thread(
+                      () -> {
+                        compute.run();
+                        ignoreInterrupts();
+                      })
+                  .start();
+              task.awaitStop();
+            });
+    Thread plain = await(worker);
+
+    assertThat(await(container.usage()).cpuNanos()).isGreaterThanOrEqualTo(2 * nanos);
+    release.release();
+    plain.join();
+    assertThat(await(container.usage()).cpuNanos()).isGreaterThanOrEqualTo(2 * nanos);
+  }
+}
