@@ -79,8 +79,14 @@ public final class FrontendPlan {
    * @param machine where it lets the swarm listen
    */
   static FrontendPlan of(View view, EndpointTable endpoints, MachineAddresses machine) {
+    return of(view, endpoints, machine, Set.of());
+  }
+
+  /** The same without the published ports of nodes that are halted. */
+  static FrontendPlan of(
+      View view, EndpointTable endpoints, MachineAddresses machine, Set<NodeId> halted) {
     FrontendPlan plan = new FrontendPlan(view, endpoints, machine);
-    plan.fill();
+    plan.fill(halted);
     return plan;
   }
 
@@ -89,10 +95,10 @@ public final class FrontendPlan {
     return frontends;
   }
 
-  private void fill() {
+  private void fill(Set<NodeId> halted) {
     Map<NodeId, String> addresses = new LinkedHashMap<>();
     for (Node node : view.nodes()) {
-      if (!address(node).isEmpty() && isAddressHere(node)) {
+      if (!address(node).isEmpty() && isAddressHere(node) && !halted.contains(node.id())) {
         addresses.put(node.id(), address(node));
       }
     }

@@ -4,6 +4,7 @@ import io.swarm4j.agent.PortMap;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dns.Discovery;
@@ -66,7 +67,9 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   /** Tasks with connections that did not drain in time. */
   private final Set<TaskId> lingering = new HashSet<>();
 
+  private final Set<NodeId> halted = new HashSet<>();
   private final List<Spectator> spectators = new ArrayList<>();
+  private final List<CompletableFuture<@Nullable Void>> settling = new ArrayList<>();
   private final TrafficMeter meter = new TrafficMeter();
   private volatile @Nullable Balancer balancer;
   private volatile View view;
@@ -192,7 +195,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       return;
     }
     dirty = false;
-    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine);
+    FrontendPlan plan = FrontendPlan.of(view, endpoints, machine, halted);
     if (plan.frontends().isEmpty() && balancer == null) {
       inForce(view.revision(), plan.problems(List.of()));
       return;
@@ -249,6 +252,10 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       loop.schedule(RETRY, this::retry);
     }
     applied = revision;
+    if (!dirty) {
+      settling.forEach(done -> done.complete(null));
+      settling.clear();
+    }
     spectators.removeIf(
         spectator -> {
           if (spectator.revision() > revision) {
@@ -397,7 +404,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private CompletionStage<List<Difference>> differences(View intended) {
     List<Difference> found = new ArrayList<>(names.differences(intended));
     List<Frontend> frontends =
-        FrontendPlan.of(intended, EndpointTable.of(intended), machine).frontends();
+        FrontendPlan.of(intended, EndpointTable.of(intended), machine, halted).frontends();
     CompletionStage<List<Serving>> serving =
         balancer == null ? CompletableFuture.completedFuture(List.of()) : balancer.serving();
     return serving.thenApply(
@@ -405,6 +412,23 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
           found.addAll(FrontendPlan.differences(frontends, open));
           return found;
         });
+  }
+
+  /**
+   * Closes the published ports of a node that is halted, or opens those of one that runs again. Any
+   * thread.
+   *
+   * @return completes once that is in force
+   */
+  public CompletionStage<@Nullable Void> setHalted(NodeId node, boolean isHalted) {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    loop.execute(
+        () -> {
+          dirty |= isHalted ? halted.add(node) : halted.remove(node);
+          settling.add(done);
+          apply();
+        });
+    return done;
   }
 
   /** Published ports that could not be opened. Any thread. */
@@ -439,6 +463,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
           waiting.forEach(entry -> entry.done().complete(null));
           waiting.clear();
           spectators.forEach(spectator -> spectator.done().complete(null));
+          settling.forEach(done -> done.complete(null));
           names.close();
           last.complete(balancer);
         });

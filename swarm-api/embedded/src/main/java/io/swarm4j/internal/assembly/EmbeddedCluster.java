@@ -80,12 +80,16 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   /** How long a request waits for a leader, and how often it looks for one. */
   private static final Duration LEADERLESS = Duration.ofSeconds(10);
 
+  /** How long the sockets of a halted node are kept open at most. */
+  private static final Duration LONGEST_SILENCE = Duration.ofHours(1);
+
   private static final Duration LOOK = Duration.ofMillis(20);
 
   private final EngineOptions options;
   private final Closeables resources = new Closeables();
   private final List<ManagerAssembly> members = new ArrayList<>();
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
+  private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
 
   private final Loop agentLoop;
   private final EmbeddedNetwork network;
@@ -224,6 +228,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                       .agent(agentLoop, options.time().newChance(), this::connect, network.names());
               LocalNode local = new LocalNode(node, address, runtime, agent);
               localNodes.put(id, local);
+              endSilence(id);
               if (plane != null) {
                 plane.begin(id, this::view, members.get(0).manager().store().feed());
               }
@@ -245,6 +250,14 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   private Managers.Link connect(Consumer<ToNode> receiver, Runnable onClose) {
     return new LocalManagers(manager().dispatcher()).connect(receiver, onClose);
+  }
+
+  private void endSilence(NodeId id) {
+    HaltedNode halted = haltedNodes.remove(id);
+    if (halted != null) {
+      halted.close();
+      network.setHalted(id, false);
+    }
   }
 
   private NodeId identity(Transaction tx, NodeOptions node, String address) {
@@ -398,7 +411,16 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (node == null) {
       return false;
     }
+    HaltedNode halted = new HaltedNode(id, node.runtime.silence());
+    haltedNodes.put(id, halted);
+    CompletableFuture<Boolean> portsFree = network.setHalted(id, true).toCompletableFuture();
     node.agent.halt();
+    if (portsFree.isDone() ? portsFree.join() : !closed && host.join(portsFree)) {
+      halted.occupyPublishedPorts(known(), node.address);
+    }
+    host.watches()
+        .awaitAsync(halted::release, LONGEST_SILENCE)
+        .whenComplete((done, failure) -> halted.close());
     network.forget(node.options);
     return true;
   }
@@ -437,6 +459,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         () -> host.waiting().join(CompletableFuture.allOf(ends), limit.plus(LAST_STEPS)));
     localNodes.values().forEach(node -> Closeables.quietly(node.agent));
     localNodes.clear();
+    haltedNodes.values().forEach(HaltedNode::close);
     resources.close();
   }
 

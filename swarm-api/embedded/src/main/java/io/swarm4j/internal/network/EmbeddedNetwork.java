@@ -10,6 +10,7 @@ import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.MachineAddresses;
@@ -26,6 +27,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -114,6 +117,14 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   @Override
   NetworkAccess otherwise() {
     return nodeNetworks;
+  }
+
+  /** See {@link UserSpacePlane#setHalted}; completes with whether that plane has the ports. */
+  public CompletionStage<Boolean> setHalted(NodeId node, boolean halted) {
+    UserSpacePlane open = plane;
+    return open == null
+        ? CompletableFuture.completedFuture(false)
+        : open.setHalted(node, halted).thenApply(done -> true);
   }
 
   /** Waits no longer for the data plane of a node. */
