@@ -218,9 +218,9 @@ class StacksTest {
     String text =
         """
         services:
-          a: {image: nginx, ports: ["%d:80"]}
-          b: {image: nginx, ports: ["%d:80", "9000:90"]}
-          c: {image: nginx, ports: ["%d:80"]}
+          a: {image: nginx, ports: ["%s:80"]}
+          b: {image: nginx, ports: ["%s:80", "9000:90"]}
+          c: {image: nginx, ports: ["%s:80"]}
         """;
     stacks.deploy(read("shop", text.formatted(8001, 8002, 8003)));
     stacks.awaitConverged("shop", LONG);

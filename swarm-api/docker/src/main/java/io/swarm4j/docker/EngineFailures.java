@@ -17,6 +17,9 @@ final class EngineFailures {
   private static final Pattern MESSAGE =
       Pattern.compile("\"message\"\\s*:\\s*\"((?:[^\"\\\\]|\\\\.)*)\"");
 
+  /** docker-java writes the status with the digits of the default locale. */
+  private static final Pattern STATUS = Pattern.compile("^Status \\p{Nd}+: ");
+
   private static final int NOT_IMPLEMENTED = 501;
 
   private EngineFailures() {}
@@ -71,8 +74,8 @@ final class EngineFailures {
       root = root.getCause();
     }
     String text = Objects.requireNonNullElse(root.getMessage(), root.toString());
-    if (root instanceof DockerException refused) {
-      text = text.replaceFirst("^Status " + refused.getHttpStatus() + ": ", "").strip();
+    if (root instanceof DockerException) {
+      text = STATUS.matcher(text).replaceFirst("").strip();
       Matcher message = MESSAGE.matcher(text);
       if (message.find()) {
         text = message.group(1).replace("\\\"", "\"").replace("\\n", "\n").replace("\\\\", "\\");
