@@ -156,7 +156,7 @@ class LimitsTest {
     ServiceSpec stored = with(WEB.task().container().withEnv(map(8, LARGE)));
     refused(stored, "at most 4194304 characters");
 
-    Host host = ((ServicesApi) swarm.services()).engine();
+    Host host = ((ServicesApi) swarm.services()).host();
     host.join(host.submit(tx -> tx.put(Service.create(new ServiceId(1, 2), stored))));
     sim.converged("web");
     swarm.services().update("web", spec -> spec.withImage("nginx:2"));

@@ -75,7 +75,7 @@ public final class Agent implements AutoCloseable {
   private long expectedSequence;
   private long reportSequence;
   private int unansweredBeats;
-  private final SelfFencing isolation;
+  private final SelfFencing fencing;
   private Instant asked;
   private ToManager.@Nullable Report unheard;
   private boolean unheardForABeat;
@@ -108,7 +108,7 @@ public final class Agent implements AutoCloseable {
     this.address = address;
     this.runtime = runtime;
     this.loop = loop;
-    this.isolation = new SelfFencing(loop);
+    this.fencing = new SelfFencing(loop);
     this.asked = loop.now();
     this.chance = chance;
     this.managers = managers;
@@ -270,12 +270,12 @@ public final class Agent implements AutoCloseable {
     } else if (message instanceof ToNode.Refused refused) {
       lost(connection, refused.why());
     } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
-      isolation.answered(asked);
+      fencing.answered(asked);
       unansweredBeats = 0;
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
-        isolation.asksAfter(heard.next());
+        fencing.asksAfter(heard.next());
         planBeat(heard.next());
       }
     } else if (message instanceof ToNode.ReportHeard heard
@@ -305,13 +305,13 @@ public final class Agent implements AutoCloseable {
       return;
     }
     latestTerm = registered.term();
-    isolation.answered(asked);
+    fencing.answered(asked);
     session = registered.session();
     streams = new TaskStreams(loop, session, this::container, Objects.requireNonNull(link)::send);
     expectedSequence = 0;
     backoff = Duration.ZERO;
     unansweredBeats = 0;
-    isolation.asksAfter(registered.heartbeat());
+    fencing.asksAfter(registered.heartbeat());
     planBeat(registered.heartbeat());
     for (TaskRun run : runs.values()) {
       if (run.isAssigned()) { // of others the manager knows more
@@ -389,7 +389,7 @@ public final class Agent implements AutoCloseable {
       }
       if (run != null) {
         run.update(assignment);
-        isolation.assigned(run);
+        fencing.assigned(run);
       }
       listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
     }
@@ -397,7 +397,7 @@ public final class Agent implements AutoCloseable {
     if (message.complete()) {
       listener.inReach(true);
     }
-    isolation.watch();
+    fencing.watch();
   }
 
   private String missing(long sequence) {
@@ -419,7 +419,7 @@ public final class Agent implements AutoCloseable {
     unreported.remove(id);
     listener.removed(id);
     if (run != null) {
-      isolation.removed(run);
+      fencing.removed(run);
       run.remove();
     }
   }
@@ -572,7 +572,7 @@ public final class Agent implements AutoCloseable {
       open.send(new ToManager.Goodbye(session, ""));
     }
     retry.cancel();
-    isolation.close();
+    fencing.close();
     hangUp();
   }
 

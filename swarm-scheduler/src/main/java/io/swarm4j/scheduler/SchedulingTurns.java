@@ -36,20 +36,20 @@ final class SchedulingTurns {
 
   private final Control control;
   private final Backlog backlog = new Backlog();
-  private final PreemptionReservation rooms;
+  private final PreemptionReservation reservations;
   private final ClusterModel model;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
-    this.rooms = new PreemptionReservation(model);
+    this.reservations = new PreemptionReservation(model);
     backlog.attach(model);
     model.load(state);
   }
 
   void follow(List<Change> changes, State state) {
     for (Change change : changes) {
-      rooms.apply(change, state);
+      reservations.apply(change, state);
     }
     backlog.lookAgain();
   }
@@ -133,7 +133,7 @@ final class SchedulingTurns {
 
   private void placeAll(WaitingTasks waiting, Transaction tx) {
     TaskGroup group = waiting.group;
-    NodeSelector fill = null;
+    NodeSelector selector = null;
     @Nullable Task[] tasks = new Task[READ_AHEAD];
     int at = tasks.length;
     while (!waiting.isEmpty()) {
@@ -153,10 +153,10 @@ final class SchedulingTurns {
       }
       int slot = group.keepsData ? takeHome(group, task, tx) : -1;
       if (slot >= 0) {
-        fill = null; // it does not know of this
+        selector = null; // it does not know of this
       } else {
-        fill = fill == null ? fill(waiting, tx.now()) : fill;
-        slot = fill.next();
+        selector = selector == null ? fill(waiting, tx.now()) : selector;
+        slot = selector.next();
       }
       if (slot < 0) {
         break;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Configs} as transactions on the leader. */
 public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implements Configs {
 
-  public ConfigsApi(Host engine) {
-    super(engine, "config");
+  public ConfigsApi(Host host) {
+    super(host, "config");
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
 
   @Override
   Config make(ConfigSpec spec, int version) {
-    return new Config(engine().ids().config(), Meta.NEW, spec, version);
+    return new Config(host().ids().config(), Meta.NEW, spec, version);
   }
 
   @Override

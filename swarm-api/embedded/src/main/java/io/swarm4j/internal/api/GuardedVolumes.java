@@ -20,21 +20,21 @@ import java.util.stream.Collectors;
  *
  * @param volumes as the node's runtime keeps them
  */
-record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volumes {
+record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volumes {
 
   @Override
   public CompletionStage<List<Volume>> list() {
-    return engine.forUsers(volumes.list());
+    return host.forUsers(volumes.list());
   }
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
-    return engine.forUsers(
-        engine.state().caughtUp().thenCompose(Actor.keep(done -> removeIfUnused(name))));
+    return host.forUsers(
+        host.state().caughtUp().thenCompose(Actor.keep(done -> removeIfUnused(name))));
   }
 
   private CompletionStage<Boolean> removeIfUnused(String name) {
-    View view = engine.known();
+    View view = host.known();
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();
     if (!users.isEmpty()) {
@@ -58,7 +58,7 @@ record GuardedVolumes(Host engine, NodeId node, Volumes volumes) implements Volu
 
   /** A task that has got the volume meanwhile keeps it, and finds it empty. */
   private CompletionStage<Boolean> release(VolumeId id) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           io.swarm4j.model.Volume stored = tx.volume(id);
           if (stored != null && VolumeCatalog.users(tx, stored).isEmpty()) {

@@ -40,23 +40,21 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link Nodes}: changes node objects on the leader, and starts and halts the nodes of
  * this JVM.
  */
-public record NodesApi(Host engine) implements Nodes {
+public record NodesApi(Host host) implements Nodes {
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
 
   @Override
   public Node join(NodeOptions options) {
-    return engine.waiting().join(joinAsync(options), JOIN_LIMIT.plusSeconds(5));
+    return host.waiting().join(joinAsync(options), JOIN_LIMIT.plusSeconds(5));
   }
 
   @Override
   public CompletionStage<Node> joinAsync(NodeOptions options) {
-    return engine
-        .nodes()
+    return host.nodes()
         .startNode(options)
         .thenCompose(
             id ->
-                engine
-                    .watches()
+                host.watches()
                     .awaitAsync(
                         view -> {
                           Node node = view.node(id);
@@ -66,20 +64,19 @@ public record NodesApi(Host engine) implements Nodes {
                     .thenApply(
                         inTime ->
                             Objects.requireNonNull(
-                                engine.known().node(id), "the node was removed while it joined")));
+                                host.known().node(id), "the node was removed while it joined")));
   }
 
   @Override
   public void halt(String node) {
     UpdateCall.refuseBlocking();
     NodeId id = get(node).id();
-    if (!engine.nodes().haltNode(id)) {
+    if (!host.nodes().haltNode(id)) {
       throw new NotFoundException("node " + node + " does not run in this JVM");
     }
     // The managers see the broken connection a moment later; calls that follow must not overtake
     // it.
-    engine
-        .watches()
+    host.watches()
         .await(
             view -> {
               Node halted = view.node(id);
@@ -90,13 +87,12 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public Node update(String node, UnaryOperator<NodeSpec> change) {
-    return engine.join(updateAsync(node, change));
+    return host.join(updateAsync(node, change));
   }
 
   @Override
   public CompletionStage<Node> updateAsync(String node, UnaryOperator<NodeSpec> change) {
-    return engine
-        .updates()
+    return host.updates()
         .run(
             new OptimisticUpdates.Update<NodeSpec, Node>(
                 "node " + node,
@@ -112,7 +108,7 @@ public record NodesApi(Host engine) implements Nodes {
       ManagerQuorum.requireWithout(tx, present);
     }
     if (present.spec().role() != spec.role()) {
-      if (!engine.nodes().areProcesses()) {
+      if (!host.nodes().areProcesses()) {
         throw new ConflictException(
             "nodes of an embedded swarm keep the role that they were started with; nodes that are"
                 + " processes are promoted and demoted while they run");
@@ -129,12 +125,12 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public Node update(String node, long version, NodeSpec spec) {
-    return engine.join(updateAsync(node, version, spec));
+    return host.join(updateAsync(node, version, spec));
   }
 
   @Override
   public CompletionStage<Node> updateAsync(String node, long version, NodeSpec spec) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Node present = Lookup.node(tx, node);
           if (present.meta().version() != version) {
@@ -147,7 +143,7 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public Optional<DrainProgress> drainProgress(String node) {
-    View view = engine.view();
+    View view = host.view();
     return progress(view, Lookup.node(view, node));
   }
 
@@ -161,24 +157,22 @@ public record NodesApi(Host engine) implements Nodes {
                 drain.since(),
                 drain.until(),
                 drain.tasks(),
-                new LeavingTasks(view, engine.placement(), engine.options().time().now())
-                    .from(node)));
+                new LeavingTasks(view, host.placement(), host.options().time().now()).from(node)));
   }
 
   @Override
   public boolean awaitDrained(String node, Duration timeout) {
     NodeId id = get(node).id();
-    engine.watches().await(view -> isOver(view, id), timeout);
-    return isEmptied(engine.view(), id);
+    host.watches().await(view -> isOver(view, id), timeout);
+    return isEmptied(host.view(), id);
   }
 
   @Override
   public CompletionStage<Boolean> awaitDrainedAsync(String node, Duration timeout) {
     NodeId id = get(node).id();
-    return engine
-        .watches()
+    return host.watches()
         .awaitAsync(view -> isOver(view, id), timeout)
-        .thenApply(inTime -> isEmptied(engine.known(), id));
+        .thenApply(inTime -> isEmptied(host.known(), id));
   }
 
   private static boolean isOver(View view, NodeId id) {
@@ -196,29 +190,28 @@ public record NodesApi(Host engine) implements Nodes {
 
   @Override
   public MovePlan plan(String node, UnaryOperator<NodeSpec> change) {
-    View view = engine.view();
+    View view = host.view();
     Node present = Lookup.node(view, node);
-    try (DryRun foresight = new DryRun(view, engine.options())) {
-      return foresight.plan(
+    try (DryRun dryRun = new DryRun(view, host.options())) {
+      return dryRun.plan(
           present, tx -> specify(tx, Lookup.node(tx, node), change.apply(present.spec())));
     }
   }
 
   @Override
   public Volumes volumes(String node) {
-    NodeId id = Lookup.node(engine.known(), node).id();
-    return new GuardedVolumes(engine, id, ownVolumes(id));
+    NodeId id = Lookup.node(host.known(), node).id();
+    return new GuardedVolumes(host, id, ownVolumes(id));
   }
 
   @Override
   public void remove(String node, boolean force) {
-    engine.join(removeAsync(node, force));
+    host.join(removeAsync(node, force));
   }
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String node, boolean force) {
-    return engine
-        .submit(
+    return host.submit(
             tx -> {
               Node present = Lookup.node(tx, node);
               if (present.role() == Node.NodeRole.MANAGER) {
@@ -238,38 +231,35 @@ public record NodesApi(Host engine) implements Nodes {
               tx.delete(present.id());
               return present.id();
             })
-        .thenAcceptAsync(engine.nodes()::haltNode, engine.watches().callbacks()); // it blocks
+        .thenAcceptAsync(host.nodes()::haltNode, host.watches().callbacks()); // it blocks
   }
 
   @Override
   public Node get(String node) {
-    return Lookup.node(engine.view(), node);
+    return Lookup.node(host.view(), node);
   }
 
   @Override
   public NodeAccount explain(String node) {
-    View view = engine.view();
+    View view = host.view();
     return explain(Lookup.node(view, node), view);
   }
 
   @Override
   public NodeAccount explain(Node node, View state) {
     return new NodeStanding(
-            state,
-            engine.network().portProblems(),
-            engine.placement(),
-            engine.options().time().now())
+            state, host.network().portProblems(), host.placement(), host.options().time().now())
         .account(node);
   }
 
   @Override
   public List<Node> list() {
-    return engine.view().nodes().stream().sorted(Comparator.comparing(Node::hostname)).toList();
+    return host.view().nodes().stream().sorted(Comparator.comparing(Node::hostname)).toList();
   }
 
   @Override
   public List<Task> tasks(String node) {
-    return engine.view().tasksOn(get(node).id()).stream()
+    return host.view().tasksOn(get(node).id()).stream()
         .sorted(
             Comparator.comparing((Task task) -> task.meta().createdAt())
                 .reversed()
@@ -278,7 +268,7 @@ public record NodesApi(Host engine) implements Nodes {
   }
 
   private Volumes ownVolumes(NodeId node) {
-    Runtime runtime = engine.nodes().runtimes().get(node);
+    Runtime runtime = host.nodes().runtimes().get(node);
     if (runtime == null) {
       throw new UnavailableException(
           "node " + node + " does not run in this process: ask it for its volumes itself");

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Secrets} as transactions on the leader. */
 public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implements Secrets {
 
-  public SecretsApi(Host engine) {
-    super(engine, "secret");
+  public SecretsApi(Host host) {
+    super(host, "secret");
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
 
   @Override
   Secret make(SecretSpec spec, int version) {
-    return new Secret(engine().ids().secret(), Meta.NEW, spec, version);
+    return new Secret(host().ids().secret(), Meta.NEW, spec, version);
   }
 
   @Override

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param notesRepeats whether an update without a change is noted, which gives the service another
  *     version; see {@link Service#repeated}
  */
-public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepeats)
+public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeats)
     implements Services {
   private static final Comparator<Task> BY_SLOT_NEWEST_FIRST =
       Comparator.comparing(Task::slot)
@@ -55,7 +55,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service create(ServiceSpec spec) {
-    return engine.join(createAsync(spec));
+    return host.join(createAsync(spec));
   }
 
   @Override
@@ -64,32 +64,32 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
         registry,
         List.of(spec),
         pins ->
-            engine.submit(
+            host.submit(
                 tx -> {
                   ReferenceWarnings.log(tx, spec);
-                  return created(tx, pins.pin(spec, null), engine.ids().service());
+                  return created(tx, pins.pin(spec, null), host.ids().service());
                 }));
   }
 
   @Override
   public Service apply(ServiceSpec spec) {
-    return engine.join(applyAsync(spec));
+    return host.join(applyAsync(spec));
   }
 
   @Override
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
     // A request that writes nothing never reaches the leader, so it must not see a stale state.
-    return engine.forUsers(
+    return host.forUsers(
         ImagePins.ask(registry, List.of(spec))
-            .thenCombine(engine.state().caughtUp(), (pins, current) -> pins)
-            .thenCompose(Actor.keep(pins -> engine.submit(tx -> applied(tx, spec, pins)))));
+            .thenCombine(host.state().caughtUp(), (pins, current) -> pins)
+            .thenCompose(Actor.keep(pins -> host.submit(tx -> applied(tx, spec, pins)))));
   }
 
   private Service applied(Transaction tx, ServiceSpec spec, ImagePins pins) {
     Service present = tx.serviceNamed(spec.name());
     if (present == null) {
       ReferenceWarnings.log(tx, spec);
-      return created(tx, pins.pin(spec, null), engine.ids().service());
+      return created(tx, pins.pin(spec, null), host.ids().service());
     }
     ServiceSpec wanted = pins.pin(spec, present.spec());
     if (wanted.task().forceUpdate() == 0) {
@@ -99,13 +99,13 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   }
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {
-    engine.admission(tx).newService(spec);
+    host.admission(tx).newService(spec);
     return tx.put(Service.create(id, spec));
   }
 
   @Override
   public ServicePlan plan(ServiceSpec spec) {
-    return engine.join(planAsync(spec));
+    return host.join(planAsync(spec));
   }
 
   @Override
@@ -114,8 +114,8 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   }
 
   private ServicePlan plan(ServiceSpec spec, ImagePins pins) {
-    try (DryRun foresight = new DryRun(engine.view(), engine.options())) {
-      return foresight.plan(
+    try (DryRun dryRun = new DryRun(host.view(), host.options())) {
+      return dryRun.plan(
           (tx, ids) -> {
             Service present = tx.serviceNamed(spec.name());
             return present == null
@@ -127,12 +127,12 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service apply(ServicePlan plan) {
-    return engine.join(applyAsync(plan));
+    return host.join(applyAsync(plan));
   }
 
   @Override
   public CompletionStage<Service> applyAsync(ServicePlan plan) {
-    Services asPlanned = new ServicesApi(engine, ImageResolver.NONE, false);
+    Services asPlanned = new ServicesApi(host, ImageResolver.NONE, false);
     return plan.version() == 0
         ? asPlanned.createAsync(plan.spec())
         : asPlanned.updateAsync(plan.spec().name(), plan.version(), plan.spec());
@@ -140,13 +140,12 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service update(String service, UnaryOperator<ServiceSpec> change) {
-    return engine.join(updateAsync(service, change));
+    return host.join(updateAsync(service, change));
   }
 
   @Override
   public CompletionStage<Service> updateAsync(String service, UnaryOperator<ServiceSpec> change) {
-    return engine
-        .updates()
+    return host.updates()
         .run(
             new OptimisticUpdates.Update<ServiceSpec, Service>(
                 "service " + service,
@@ -164,7 +163,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service update(String service, long version, ServiceSpec spec) {
-    return engine.join(updateAsync(service, version, spec));
+    return host.join(updateAsync(service, version, spec));
   }
 
   @Override
@@ -173,7 +172,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
         registry,
         List.of(spec),
         pins ->
-            engine.submit(
+            host.submit(
                 tx -> {
                   Service present = Lookup.service(tx, service);
                   requireVersion(present, version);
@@ -185,7 +184,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
   }
 
   private Service changed(Transaction tx, Service present, ServiceSpec spec) {
-    engine.admission(tx).changedService(present, spec);
+    host.admission(tx).changedService(present, spec);
     return ServiceWrites.update(tx, present, spec);
   }
 
@@ -198,7 +197,7 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service scale(String service, int replicas) {
-    return engine.join(scaleAsync(service, replicas));
+    return host.join(scaleAsync(service, replicas));
   }
 
   @Override
@@ -220,22 +219,22 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service rollback(String service) {
-    return engine.join(rollbackAsync(service));
+    return host.join(rollbackAsync(service));
   }
 
   @Override
   public CompletionStage<Service> rollbackAsync(String service) {
-    return engine.submit(tx -> rollback(tx, service, Lookup.service(tx, service)));
+    return host.submit(tx -> rollback(tx, service, Lookup.service(tx, service)));
   }
 
   @Override
   public Service rollback(String service, long version) {
-    return engine.join(rollbackAsync(service, version));
+    return host.join(rollbackAsync(service, version));
   }
 
   @Override
   public CompletionStage<Service> rollbackAsync(String service, long version) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Service present = Lookup.service(tx, service);
           requireVersion(present, version);
@@ -253,12 +252,12 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service rollbackTo(String service, long specVersion) {
-    return engine.join(rollbackToAsync(service, specVersion));
+    return host.join(rollbackToAsync(service, specVersion));
   }
 
   @Override
   public CompletionStage<Service> rollbackToAsync(String service, long specVersion) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           Service present = Lookup.service(tx, service);
           return specVersion == present.specVersion()
@@ -269,18 +268,18 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   private Service rollback(Transaction tx, Service present, long specVersion) {
     ServiceSpec earlier = ServiceWrites.kept(present, specVersion);
-    engine.admission(tx).changedService(present, earlier);
+    host.admission(tx).changedService(present, earlier);
     return ServiceWrites.rollback(tx, present, specVersion);
   }
 
   @Override
   public void remove(String service) {
-    engine.join(removeAsync(service));
+    host.join(removeAsync(service));
   }
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String service) {
-    return engine.submit(
+    return host.submit(
         tx -> {
           tx.put(Lookup.service(tx, service).withRemoved(tx.now()));
           return null;
@@ -289,12 +288,12 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Services asGiven() {
-    return new ServicesApi(engine, ImageResolver.NONE, true);
+    return new ServicesApi(host, ImageResolver.NONE, true);
   }
 
   @Override
   public ImagePin image(String service) {
-    return engine.join(imageAsync(service));
+    return host.join(imageAsync(service));
   }
 
   @Override
@@ -316,12 +315,12 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Service get(String service) {
-    return Lookup.service(engine.view(), service);
+    return Lookup.service(host.view(), service);
   }
 
   @Override
   public List<Service> list() {
-    return engine.view().services().stream()
+    return host.view().services().stream()
         .filter(service -> !service.isRemoved())
         .sorted(Comparator.comparing(Service::name))
         .toList();
@@ -329,32 +328,32 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public List<Task> tasks(String service) {
-    return engine.view().tasksOf(get(service).id()).stream().sorted(BY_SLOT_NEWEST_FIRST).toList();
+    return host.view().tasksOf(get(service).id()).stream().sorted(BY_SLOT_NEWEST_FIRST).toList();
   }
 
   @Override
   public URI uri(String service, int port) {
-    View view = engine.view();
+    View view = host.view();
     return new PublishedPorts(
-            view, Lookup.service(view, service), engine.nodes().nodeAddresses().keySet())
+            view, Lookup.service(view, service), host.nodes().nodeAddresses().keySet())
         .uri(port);
   }
 
   @Override
   public ServiceHealth health(String service) {
     Service found = get(service);
-    return engine.present(engine.view(), found, Tally.MOMENT).health(found);
+    return host.present(host.view(), found, Tally.MOMENT).health(found);
   }
 
   @Override
   public ServiceAccount explain(String service) {
-    View view = engine.view();
+    View view = host.view();
     return explain(Lookup.service(view, service), view);
   }
 
   @Override
   public ServiceAccount explain(Service service, View state) {
-    return engine.present(state, service, Tally.MOMENT).account(service);
+    return host.present(state, service, Tally.MOMENT).account(service);
   }
 
   @Override
@@ -369,26 +368,26 @@ public record ServicesApi(Host engine, ImageResolver registry, boolean notesRepe
 
   @Override
   public Convergence await(String service, Duration timeout, Duration steady) {
-    return engine.waiting().join(awaitAsync(service, timeout, steady), timeout.plusSeconds(10));
+    return host.waiting().join(awaitAsync(service, timeout, steady), timeout.plusSeconds(10));
   }
 
   @Override
   public CompletionStage<Convergence> awaitAsync(
       String service, Duration timeout, Duration steady) {
-    engine.watches().requireOpen();
+    host.watches().requireOpen();
     ServiceId id = get(service).id();
-    return engine.forUsers(
-        OutcomeWait.begin(engine, List.of(id), timeout, steady)
+    return host.forUsers(
+        OutcomeWait.begin(host, List.of(id), timeout, steady)
             .thenApply(outcomes -> Objects.requireNonNull(outcomes.get(id))));
   }
 
   @Override
   public Logs logs(String service, LogQuery query) {
-    return engine.taskAccess().logs(new LogSource.OfService(get(service).id()), query);
+    return host.taskAccess().logs(new LogSource.OfService(get(service).id()), query);
   }
 
   @Override
   public AutoCloseable logs(String service, LogQuery query, LogReceiver receiver) {
-    return engine.taskAccess().logs(new LogSource.OfService(get(service).id()), query, receiver);
+    return host.taskAccess().logs(new LogSource.OfService(get(service).id()), query, receiver);
   }
 }

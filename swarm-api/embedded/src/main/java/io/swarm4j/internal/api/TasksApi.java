@@ -25,28 +25,28 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tasks}: reads the committed state, and opens streams to running tasks. */
-public record TasksApi(Host engine) implements Tasks {
+public record TasksApi(Host host) implements Tasks {
 
   @Override
   public Task get(String task) {
-    return Lookup.task(engine.view(), task);
+    return Lookup.task(host.view(), task);
   }
 
   @Override
   public List<Task> list() {
-    return engine.view().tasks();
+    return host.view().tasks();
   }
 
   @Override
   public Explanation explain(String task) {
-    View view = engine.view();
+    View view = host.view();
     return explain(Lookup.task(view, task), view);
   }
 
   @Override
   public Explanation explain(Task task, View state) {
-    PlacementModels placement = engine.placement();
-    Instant now = engine.options().time().now();
+    PlacementModels placement = host.placement();
+    Instant now = host.options().time().now();
     return placement
         .explain(task, state, now)
         .withAccount(new TaskStanding(state, placement, now).account(task));
@@ -54,38 +54,38 @@ public record TasksApi(Host engine) implements Tasks {
 
   @Override
   public CompletionStage<@Nullable Void> stop(String task, Duration grace) {
-    View view = engine.view();
+    View view = host.view();
     Task found = Lookup.task(view, task);
-    return engine.forUsers(engine.taskAccess().console().stop(found, view.nameOf(found), grace));
+    return host.forUsers(host.taskAccess().console().stop(found, view.nameOf(found), grace));
   }
 
   @Override
   public CompletionStage<@Nullable Void> signal(String task, String name) {
-    View view = engine.view();
+    View view = host.view();
     Task found = Lookup.task(view, task);
-    return engine.forUsers(engine.taskAccess().console().signal(found, view.nameOf(found), name));
+    return host.forUsers(host.taskAccess().console().signal(found, view.nameOf(found), name));
   }
 
   @Override
   public Logs logs(String task, LogQuery query) {
-    return engine.taskAccess().logs(source(task), query);
+    return host.taskAccess().logs(source(task), query);
   }
 
   @Override
   public AutoCloseable logs(String task, LogQuery query, LogReceiver receiver) {
-    return engine.taskAccess().logs(source(task), query, receiver);
+    return host.taskAccess().logs(source(task), query, receiver);
   }
 
   /** A task that is known here needs no manager that leads. */
   private LogSource source(String task) {
-    Task known = Lookup.taskWithId(engine.known(), task);
+    Task known = Lookup.taskWithId(host.known(), task);
     return new LogSource.OfTask(known == null ? get(task).id() : known.id());
   }
 
   @Override
   public Interaction exec(String task, ExecSpec spec, ExecStreams streams) {
-    View view = engine.view();
-    return engine.taskAccess().console().exec(view, Lookup.task(view, task), spec, streams);
+    View view = host.view();
+    return host.taskAccess().console().exec(view, Lookup.task(view, task), spec, streams);
   }
 
   @Override
@@ -95,7 +95,7 @@ public record TasksApi(Host engine) implements Tasks {
     ByteArrayOutputStream errors = new ByteArrayOutputStream();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, errors);
     try (Interaction run = exec(task, ExecSpec.builder().command(command).build(), streams)) {
-      int code = engine.waiting().join(run.exit(), timeout);
+      int code = host.waiting().join(run.exit(), timeout);
       return new ExecResult(
           code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
     }
@@ -103,10 +103,7 @@ public record TasksApi(Host engine) implements Tasks {
 
   @Override
   public Interaction attach(String task, String actor, boolean stdin, ExecStreams streams) {
-    View view = engine.view();
-    return engine
-        .taskAccess()
-        .console()
-        .attach(view, Lookup.task(view, task), actor, stdin, streams);
+    View view = host.view();
+    return host.taskAccess().console().attach(view, Lookup.task(view, task), actor, stdin, streams);
   }
 }

@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param <S> its spec
  */
 abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
-  private final Host engine;
+  private final Host host;
   private final String kind;
 
-  VersionedApi(Host engine, String kind) {
-    this.engine = engine;
+  VersionedApi(Host host, String kind) {
+    this.host = host;
     this.kind = kind;
   }
 
@@ -63,12 +63,11 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
       ContainerSpec container, PayloadVersion news, Predicate<PayloadReference> pinned);
 
   public T create(S spec) {
-    return engine.join(createAsync(spec));
+    return host.join(createAsync(spec));
   }
 
   public CompletionStage<T> createAsync(S spec) {
-    return engine
-        .submit(
+    return host.submit(
             tx -> {
               if (latest(tx, nameOf(spec)) != null) {
                 throw new ConflictException(
@@ -86,11 +85,11 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public T addVersion(S spec) {
-    return engine.join(addVersionAsync(spec));
+    return host.join(addVersionAsync(spec));
   }
 
   public CompletionStage<T> addVersionAsync(S spec) {
-    return engine.submit(tx -> next(tx, spec)).thenApply(this::shown);
+    return host.submit(tx -> next(tx, spec)).thenApply(this::shown);
   }
 
   private T next(Transaction tx, S spec) {
@@ -102,12 +101,11 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public Rotation rotate(S spec, Duration timeout) {
-    return engine.waiting().join(rotateAsync(spec, timeout), timeout.plusSeconds(5));
+    return host.waiting().join(rotateAsync(spec, timeout), timeout.plusSeconds(5));
   }
 
   public CompletionStage<Rotation> rotateAsync(S spec, Duration timeout) {
-    return engine
-        .submit(
+    return host.submit(
             tx -> {
               PayloadVersion news = next(tx, spec).which();
               for (Service service : users(tx, each -> Rotations.uses(tx, each, news))) {
@@ -117,10 +115,9 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
             })
         .thenCompose(
             news ->
-                engine
-                    .watches()
+                host.watches()
                     .awaitAsync(view -> Rotations.judge(view, news).isComplete(), timeout)
-                    .thenApply(inTime -> Rotations.judge(engine.known(), news)));
+                    .thenApply(inTime -> Rotations.judge(host.known(), news)));
   }
 
   private void renew(Transaction tx, Service service, PayloadVersion news) {
@@ -135,13 +132,12 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public T updateLabels(String key, long version, Map<String, String> labels) {
-    return engine.join(updateLabelsAsync(key, version, labels));
+    return host.join(updateLabelsAsync(key, version, labels));
   }
 
   public CompletionStage<T> updateLabelsAsync(
       String key, long version, Map<String, String> labels) {
-    return engine
-        .submit(
+    return host.submit(
             tx -> {
               T present = lookup(tx, key);
               if (present.meta().version() != version) {
@@ -154,18 +150,17 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public List<String> users(String key) {
-    State state = engine.view();
+    State state = host.view();
     PayloadVersion which = lookup(state, key).which();
     return names(users(state, reference -> Rotations.uses(state, reference, which)));
   }
 
   public void remove(String key) {
-    engine.join(removeAsync(key));
+    host.join(removeAsync(key));
   }
 
   public CompletionStage<@Nullable Void> removeAsync(String key) {
-    return engine
-        .submit(
+    return host.submit(
             tx -> {
               T present = lookup(tx, key);
               List<Service> users =
@@ -202,11 +197,11 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   public T get(String key) {
-    return shown(lookup(engine.view(), key));
+    return shown(lookup(host.view(), key));
   }
 
   public List<T> list() {
-    return all(engine.view()).stream()
+    return all(host.view()).stream()
         .sorted(
             Comparator.comparing((T each) -> each.which().name())
                 .thenComparing(each -> each.which().version()))
@@ -215,7 +210,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   /** For new objects. */
-  Host engine() {
-    return engine;
+  Host host() {
+    return host;
   }
 }

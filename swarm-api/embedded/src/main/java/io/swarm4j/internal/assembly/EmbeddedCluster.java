@@ -110,13 +110,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   /** Starts a swarm; what was started is closed again if that fails. */
   public static EmbeddedCluster start(EngineOptions options) {
     ArtifactVersions.check();
-    EmbeddedCluster engine = new EmbeddedCluster(options);
+    EmbeddedCluster swarm = new EmbeddedCluster(options);
     try {
-      engine.open();
-      return engine;
+      swarm.open();
+      return swarm;
     } catch (RuntimeException failed) {
       try {
-        engine.host.close();
+        swarm.host.close();
       } catch (RuntimeException alsoFailed) {
         failed.addSuppressed(alsoFailed);
       }

@@ -92,9 +92,9 @@ public final class ManagerPart implements AutoCloseable {
   private final ReadBarrier reads;
   private final LeaderCalls calls;
   private final EarlyCalls early;
-  private final JoinService admissions;
+  private final JoinService joins;
   private final SessionCalls sessions;
-  private final AutolockReconciler diskLock;
+  private final AutolockReconciler autolock;
   private final Consumer<FromManager> toSelf;
   private final CompletableFuture<@Nullable Void> leads = new CompletableFuture<>();
   private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
@@ -107,7 +107,7 @@ public final class ManagerPart implements AutoCloseable {
    * @param group its share in the managers' log
    * @param incarnation tells this process from others with the same identity
    * @param audit what is done through this manager
-   * @param machine its machine as one of several; null if it is the only one
+   * @param dataPlane that of its machine, if the swarm has several; else null
    * @param toSelf gets what other nodes would be told
    */
   ManagerPart(
@@ -117,7 +117,7 @@ public final class ManagerPart implements AutoCloseable {
       String incarnation,
       AuditTrail audit,
       LeaderCalls calls,
-      @Nullable HostDataPlane machine,
+      @Nullable HostDataPlane dataPlane,
       Consumer<FromManager> toSelf) {
     this.settings = settings;
     this.audit = audit;
@@ -129,7 +129,7 @@ public final class ManagerPart implements AutoCloseable {
     this.self = own.credentials().identity().node();
     String name = settings.hostname();
     String thread = "swarm-" + name + "-manager";
-    network = resources.own(newNetwork(machine));
+    network = resources.own(newNetwork(dataPlane));
     List<Reconciler> first =
         List.of(
             new ManagerRoster(this::observe),
@@ -150,7 +150,7 @@ public final class ManagerPart implements AutoCloseable {
     work =
         resources.own(
             new BlockingWork(settings.time(), "swarm-" + name + "-authority", manager.loop()));
-    admissions =
+    joins =
         new JoinService(
             manager,
             new SwarmAuthority(
@@ -160,12 +160,12 @@ public final class ManagerPart implements AutoCloseable {
                 settings.time()),
             group::invitation);
     sessions = new SessionCalls(manager, self, incarnation, this::leader, this::welcome);
-    diskLock =
+    autolock =
         new AutolockReconciler(
             manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
   }
 
-  private ManagerNetwork newNetwork(@Nullable HostDataPlane machine) {
+  private ManagerNetwork newNetwork(@Nullable HostDataPlane dataPlane) {
     String name = settings.hostname();
     NodeNetwork ofRuntime = settings.runtime().network();
     if (ofRuntime == null) {
@@ -173,8 +173,8 @@ public final class ManagerPart implements AutoCloseable {
           name,
           settings.time(),
           settings.publishOnLocalhost(),
-          machine == null ? Neighbours.NONE : machine.neighbours(),
-          machine == null ? () -> null : machine::plane);
+          dataPlane == null ? Neighbours.NONE : dataPlane.neighbours(),
+          dataPlane == null ? () -> null : dataPlane::plane);
     }
     Loop loop = resources.own(settings.time().newLoop("swarm-" + name + "-withdrawals"));
     NodeNetworks planes = new NodeNetworks(loop, this::view, ManagerNetwork.FOLLOWED_AFTER);
@@ -196,7 +196,7 @@ public final class ManagerPart implements AutoCloseable {
                     group,
                     early,
                     assembly,
-                    admissions,
+                    joins,
                     sessions,
                     names,
                     () -> audit.part(settings.hostname()),
@@ -333,7 +333,7 @@ public final class ManagerPart implements AutoCloseable {
     if (authority != null) {
       call.say(new FromManager.Trusts(roots(authority), changedRole));
     }
-    manager.loop().execute(() -> call.brief(view()));
+    manager.loop().execute(() -> call.publishNetworkState(view()));
   }
 
   private static String roots(Authority authority) {
@@ -359,7 +359,7 @@ public final class ManagerPart implements AutoCloseable {
   /** Learns where the other managers are from the whole state; what commits change comes after. */
   private void learnPeers() {
     view().nodes().forEach(this::learnPeer);
-    diskLock.look();
+    autolock.look();
     toSelf.accept(new FromManager.ManagersAre(JoinService.managers(view())));
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
   }
@@ -401,14 +401,14 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   private void committed(Commit commit) {
-    diskLock.follow();
+    autolock.follow();
     if (commit.changes().stream().anyMatch(ManagerPart::concernsManagers)) {
       commit.after().nodes().forEach(this::learnPeer);
       FromManager news = new FromManager.ManagersAre(JoinService.managers(commit.after()));
       toSelf.accept(news);
       sessions.tellAll(news);
     }
-    sessions.brief(commit);
+    sessions.publishNetworkState(commit);
     if (!manager.isLeading()) {
       return;
     }
@@ -436,7 +436,7 @@ public final class ManagerPart implements AutoCloseable {
 
   @Override
   public void close() {
-    diskLock.finish();
+    autolock.finish();
     resources.close();
   }
 
@@ -445,7 +445,7 @@ public final class ManagerPart implements AutoCloseable {
     public void gained() {
       leads.complete(null);
       early.look();
-      diskLock.caughtUp();
+      autolock.caughtUp();
     }
 
     @Override
@@ -460,7 +460,7 @@ public final class ManagerPart implements AutoCloseable {
       if (address != null) {
         calls.ledBy(address);
       }
-      diskLock.follow(); // a snapshot changes the state without a commit, and is followed by this
+      autolock.follow(); // a snapshot changes the state without a commit, and is followed by this
       early.look();
     }
   }

@@ -107,11 +107,11 @@ public final class MemberNode implements AutoCloseable {
   private final Renewal renewal;
   private final AuditTrail audit;
   private final Runtime runtime;
-  private final @Nullable HostDataPlane machine;
+  private final @Nullable HostDataPlane dataPlane;
   private final Agent agent;
   private final WorkerPart worker;
   private final FollowedState state = resources.own(new FollowedState());
-  private final NetworkStateReceiver briefed = new NetworkStateReceiver(state);
+  private final NetworkStateReceiver networkState = new NetworkStateReceiver(state);
   private @Nullable AutoCloseable following;
   private volatile @Nullable ManagerPart manager;
   private volatile @Nullable Host host;
@@ -151,12 +151,12 @@ public final class MemberNode implements AutoCloseable {
     if (network != null) {
       network.begin(own.credentials().identity().node(), state::view, state.feed());
     }
-    machine =
+    dataPlane =
         network == null
             ? HostDataPlane.of(settings, own, memory.managers(), state, this::managerNetwork)
             : null;
-    if (machine != null) {
-      resources.own(machine);
+    if (dataPlane != null) {
+      resources.own(dataPlane);
     }
     agent =
         new AgentAssembly(identity().node(), address, runtime, this::describe)
@@ -181,7 +181,7 @@ public final class MemberNode implements AutoCloseable {
     labels.putAll(settings.engineLabels());
     NodeDescription all =
         said.withHostname(settings.hostname()).withEngineLabels(labels).withTrust(own.describe());
-    return machine == null ? all : all.withRelay(machine.relay());
+    return dataPlane == null ? all : all.withRelay(dataPlane.relay());
   }
 
   /** Leads to the manager of this process if it leads, else over the network. */
@@ -254,7 +254,7 @@ public final class MemberNode implements AutoCloseable {
       throw new UnavailableException("this node is closed");
     }
     ManagerPart part =
-        new ManagerPart(settings, own, group, incarnation, audit, calls, machine, this::hear);
+        new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::hear);
     group.askForKeysBy(calls);
     try {
       part.listen(connections);
@@ -336,8 +336,8 @@ public final class MemberNode implements AutoCloseable {
               if (failure == null || manager != part) {
                 return;
               }
-              if (GrpcErrors.unwrap(failure) instanceof DuplicateNodeException twin) {
-                LOG.error("this manager takes no part: {}", twin.getMessage());
+              if (GrpcErrors.unwrap(failure) instanceof DuplicateNodeException duplicate) {
+                LOG.error("this manager takes no part: {}", duplicate.getMessage());
                 roles.execute(this::stopManaging);
               } else {
                 LOG.warn(
@@ -363,8 +363,8 @@ public final class MemberNode implements AutoCloseable {
   /** Lets the agent look for a manager, and watches the certificate. */
   public void start() {
     renewal.start();
-    if (machine != null) {
-      machine.start();
+    if (dataPlane != null) {
+      dataPlane.start();
     }
     ManagerPart part = manager;
     if (part == null || !part.isOnlyManager() || part.manager().isLeading()) {
@@ -462,7 +462,7 @@ public final class MemberNode implements AutoCloseable {
     } else if (news instanceof FromManager.Trusts trusts) {
       agentLoop.execute(() -> trust(trusts));
     } else if (news instanceof FromManager.Reachable reachable) {
-      watchLoop.execute(() -> briefed.hear(reachable));
+      watchLoop.execute(() -> networkState.hear(reachable));
     }
   }
 

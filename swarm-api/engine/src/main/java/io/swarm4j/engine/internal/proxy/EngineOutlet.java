@@ -55,21 +55,21 @@ public final class EngineOutlet implements Outlet {
 
   private final Access access;
   private final LocalEngine engine;
-  private final OriginGuard doorkeeper;
+  private final OriginGuard originGuard;
   private final ExecSessions sessions;
 
   public EngineOutlet(
-      Access access, LocalEngine engine, OriginGuard doorkeeper, ExecSessions sessions) {
+      Access access, LocalEngine engine, OriginGuard originGuard, ExecSessions sessions) {
     this.access = access;
     this.engine = engine;
-    this.doorkeeper = doorkeeper;
+    this.originGuard = originGuard;
     this.sessions = sessions;
   }
 
   @Override
   public @Nullable Peer of(Request head) {
     try {
-      doorkeeper.check(head);
+      originGuard.check(head);
       Request plain = ApiVersion.of(head) == null ? head : head.withoutFirstSegment();
       return plain.segments().isEmpty() || isOurs(plain) ? null : engine.peer();
     } catch (SwarmException refused) {

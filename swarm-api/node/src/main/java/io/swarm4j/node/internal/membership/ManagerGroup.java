@@ -56,7 +56,7 @@ public final class ManagerGroup {
   private final RaftLog log;
   private final AddressBook addresses;
   private final HostPort own;
-  private final RaftPeerAuthorizer guests;
+  private final RaftPeerAuthorizer authorizer;
   private final Map<String, String> known = new ConcurrentHashMap<>();
 
   private ManagerGroup(
@@ -66,8 +66,8 @@ public final class ManagerGroup {
       RaftLog log,
       AddressBook addresses,
       HostPort own,
-      RaftPeerAuthorizer guests) {
-    this.guests = guests;
+      RaftPeerAuthorizer authorizer) {
+    this.authorizer = authorizer;
     this.directory = directory;
     this.keys = keys;
     this.missing = missing;
@@ -119,7 +119,7 @@ public final class ManagerGroup {
     memory.peers().forEach((id, peer) -> addresses.put(id, HostPort.parse(peer).unresolved()));
     addresses.put(id(own), address.unresolved());
     MissingKeys missing = new MissingKeys();
-    RaftPeerAuthorizer guests = new RaftPeerAuthorizer();
+    RaftPeerAuthorizer authorizer = new RaftPeerAuthorizer();
     RaftTiming usual = isAlone(own, memory, founders) ? RaftTiming.ALONE : RaftTiming.LAN;
     RaftLog log =
         new RaftLog(
@@ -132,13 +132,13 @@ public final class ManagerGroup {
                     new RaftTransport.Tcp(
                         new InetSocketAddress(settings.listen().host(), address.port()),
                         addresses,
-                        NodeTls.raft(own, settings.time(), guests)))
+                        NodeTls.raft(own, settings.time(), authorizer)))
                 .timing(new RaftTiming(settings.electionTimeout(), usual.firstElectionAfter()))
                 .keys(keys)
                 .missingKeys(missing)
                 .time(settings.time())
                 .build());
-    return new ManagerGroup(directory, keys, missing, log, addresses, address, guests);
+    return new ManagerGroup(directory, keys, missing, log, addresses, address, authorizer);
   }
 
   /** Whether this manager knows of no other; if there is one all the same, they vote. */
@@ -196,7 +196,7 @@ public final class ManagerGroup {
 
   /** Lets only those take part in the log who are managers by the state of {@code manager}. */
   public void admitBy(Manager manager) {
-    guests.judgeBy(manager);
+    authorizer.judgeBy(manager);
   }
 
   /** Locks this manager's files with a key, or opens them for good; whether that is news. */

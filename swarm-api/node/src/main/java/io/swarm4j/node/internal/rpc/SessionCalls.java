@@ -127,7 +127,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   }
 
   /** Tells workers what a commit means for their data planes. On the manager's loop. */
-  public void brief(Commit commit) {
+  public void publishNetworkState(Commit commit) {
     NetworkStateProjection projection = new NetworkStateProjection();
     for (Call call : open.values()) {
       NetworkStatePublisher publisher = call.publisher;
@@ -188,7 +188,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
 
     /** Begins to tell a worker what its data plane needs to know. On the manager's loop. */
-    public void brief(View view) {
+    public void publishNetworkState(View view) {
       NetworkStatePublisher begun = new NetworkStatePublisher(node.node(), this::say);
       publisher = begun;
       begun.begin(view, new NetworkStateProjection());
