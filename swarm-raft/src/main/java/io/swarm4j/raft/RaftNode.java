@@ -430,10 +430,6 @@ final class RaftNode implements AutoCloseable {
         .toList();
   }
 
-  boolean isLeader() {
-    return division().isLeader();
-  }
-
   /** A call to Ratis that answers with a reply or throws. */
   private interface Call {
     CompletableFuture<RaftClientReply> make() throws IOException;

@@ -23,7 +23,6 @@ final class SegmentReader {
   private final long firstIndex;
   private int position = FileHeader.BYTES;
   private long next;
-  private long lastTerm;
 
   private SegmentReader(String file, ByteBuffer bytes, long firstIndex) {
     this.file = file;
@@ -72,7 +71,6 @@ final class SegmentReader {
     }
     position = frame.end();
     next++;
-    lastTerm = frame.term();
     return frame;
   }
 
@@ -93,11 +91,6 @@ final class SegmentReader {
   /** Index of the record after the last one that was read. */
   long nextIndex() {
     return next;
-  }
-
-  /** Term of the last record that was read, 0 if there was none. */
-  long lastTerm() {
-    return lastTerm;
   }
 
   /**

@@ -77,12 +77,8 @@ public final class FrontendPlan {
    * The plan for a state.
    *
    * @param machine where it lets the swarm listen
+   * @param halted nodes whose published ports are left out
    */
-  static FrontendPlan of(View view, EndpointTable endpoints, MachineAddresses machine) {
-    return of(view, endpoints, machine, Set.of());
-  }
-
-  /** The same without the published ports of nodes that are halted. */
   static FrontendPlan of(
       View view, EndpointTable endpoints, MachineAddresses machine, Set<NodeId> halted) {
     FrontendPlan plan = new FrontendPlan(view, endpoints, machine);

@@ -244,10 +244,6 @@ public final class MemberNode implements AutoCloseable {
     return own.credentials().identity();
   }
 
-  NodeCredentials credentials() {
-    return own.credentials();
-  }
-
   /** Continues as a manager, or begins to be one. Blocks while files are read. */
   public synchronized ManagerPart manage(ManagerGroup group) {
     if (closed) {

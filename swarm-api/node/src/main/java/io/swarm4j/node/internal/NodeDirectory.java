@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.rpc.HostPort;
@@ -25,7 +26,6 @@ import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.util.Base64;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -134,10 +134,6 @@ public final class NodeDirectory implements AutoCloseable {
 
   public Path log() {
     return path.resolve(LOG);
-  }
-
-  Path runtime() {
-    return path.resolve(RUNTIME);
   }
 
   /** Whether the node is a manager whose files can only be read with the swarm's unlock key. */
@@ -442,7 +438,7 @@ public final class NodeDirectory implements AutoCloseable {
         save(credentials(), List.of());
         unlockKeys = List.of();
       }
-      deleteTree(log());
+      Folders.delete(log());
     } catch (IOException failed) {
       throw new StorageException(
           "cannot delete the log in " + path + ": " + FileErrors.reason(failed, path), failed);
@@ -458,24 +454,11 @@ public final class NodeDirectory implements AutoCloseable {
       Files.deleteIfExists(path.resolve(CERTIFICATE));
       Files.deleteIfExists(path.resolve(ROOTS));
       Files.deleteIfExists(path.resolve(DRAINED));
-      deleteTree(log());
+      Folders.delete(log());
     } catch (IOException failed) {
       throw new StorageException(
           "cannot empty the data directory " + path + ": " + FileErrors.reason(failed, path),
           failed);
-    }
-  }
-
-  private static void deleteTree(Path root) throws IOException {
-    if (!Files.exists(root)) {
-      return;
-    }
-    List<Path> all;
-    try (Stream<Path> walk = Files.walk(root)) {
-      all = walk.sorted(Comparator.reverseOrder()).toList();
-    }
-    for (Path each : all) {
-      Files.deleteIfExists(each);
     }
   }
 

@@ -122,12 +122,7 @@ final class OverlayDevices {
   }
 
   /** The commands of {@code ip} and of {@code bridge} that lead from one list to another. */
-  record Entries(List<String> ip, List<String> bridge) {
-
-    boolean isEmpty() {
-      return ip.isEmpty() && bridge.isEmpty();
-    }
-  }
+  record Entries(List<String> ip, List<String> bridge) {}
 
   /**
    * Both lists are in the order of their addresses. Whoever has an IPv6 address has one of IPv4,
