@@ -17,8 +17,11 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +43,9 @@ final class Claims {
   private final SimulatedCluster cluster;
   private final BiConsumer<String, String> breach;
 
+  /** When the last roll-out of each service began of which a task has started. */
+  private final Map<ServiceId, Instant> proven = new HashMap<>();
+
   /** Reports the rule that does not hold, and how, to {@code breach}. */
   Claims(SimulatedCluster cluster, BiConsumer<String, String> breach) {
     this.cluster = cluster;
@@ -52,6 +58,7 @@ final class Claims {
     for (Change change : commit.changes()) {
       if (change.after() instanceof Task task) {
         touched.add(task.serviceId());
+        noteStart(view, task);
         if (change.before() instanceof Task before
             && before.isDesiredAlive()
             && before.status().isServing()
@@ -116,7 +123,24 @@ final class Claims {
             || status.state() == UpdateStatus.State.ROLLBACK_COMPLETED);
   }
 
+  /** Tasks are deleted when their service is scaled down, and have run all the same. */
+  private void noteStart(View view, Task task) {
+    Service service = view.service(task.serviceId());
+    UpdateStatus update = service == null ? null : service.updateStatus();
+    if (service != null
+        && update != null
+        && task.status().container() != null
+        && !OutdatedTasks.isOutdated(view, service, task)) {
+      proven.put(service.id(), update.startedAt());
+    }
+  }
+
   private void checkUpdate(View view, Service service) {
+    if (Objects.requireNonNull(service.updateStatus())
+        .startedAt()
+        .equals(proven.get(service.id()))) {
+      return;
+    }
     List<Task> tasks =
         view.tasksOf(service.id()).stream()
             .filter(task -> !OutdatedTasks.isOutdated(view, service, task))
