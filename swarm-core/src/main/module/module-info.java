@@ -32,6 +32,9 @@ module io.swarm4j.core {
       io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.scheduler;
+  exports io.swarm4j.security.internal to
+      io.swarm4j.engine,
+      io.swarm4j.node;
   exports io.swarm4j.store.codec to
       io.swarm4j.node,
       io.swarm4j.raft;

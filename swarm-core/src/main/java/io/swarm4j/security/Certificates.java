@@ -1,10 +1,9 @@
 package io.swarm4j.security;
 
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.security.internal.PrivateKeys;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
@@ -13,18 +12,14 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Text and byte forms of certificates and keys. */
 public final class Certificates {
-  private static final Pattern KEY =
-      Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)-----END PRIVATE KEY-----");
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
   private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[] {'\n'});
@@ -80,29 +75,17 @@ public final class Certificates {
   }
 
   /**
-   * Reads the private key in a PEM text.
+   * Reads the private key in a PEM text: PKCS #8, PKCS #1 or SEC 1, without a passphrase.
    *
    * @throws SwarmException if there is none, or it is damaged; the message does not show it
    */
   public static PrivateKey parseKey(String pem) {
-    Matcher key = KEY.matcher(pem);
-    if (!key.find()) {
-      throw new SwarmException("there is no private key where one should be");
-    }
-    try {
-      return readKey(Base64.getMimeDecoder().decode(key.group(1)));
-    } catch (IllegalArgumentException damaged) {
-      throw new SwarmException("a private key cannot be read: it is not base 64");
-    }
+    return PrivateKeys.parse(pem);
   }
 
-  /** Reads an elliptic-curve key from its PKCS#8 form. */
+  /** Reads a key from its PKCS #8 form. */
   public static PrivateKey readKey(byte[] pkcs8) {
-    try {
-      return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-    } catch (GeneralSecurityException damaged) {
-      throw new SwarmException("a private key cannot be read: it is damaged");
-    }
+    return PrivateKeys.read(pkcs8);
   }
 
   /** SHA-256 of a certificate's DER form. */

@@ -20,7 +20,7 @@ public record NewSecrets(Set<NodeRole> tokens, boolean unlockKey, @Nullable Root
    * A root certificate.
    *
    * @param certificate PEM; empty for one that is to be made
-   * @param key its private key, PKCS#8 in PEM
+   * @param key its private key, EC or RSA, in PEM without a passphrase
    */
   public record Root(String certificate, String key) {
     /** Tells nothing of the key. */

@@ -418,7 +418,7 @@ public final class SwarmNode implements AutoCloseable {
    * Begins to change to a root certificate that the user brings along.
    *
    * @param root the certificate, PEM
-   * @param key its private key, PKCS#8 in PEM
+   * @param key its private key, EC or RSA, in PEM without a passphrase
    * @throws io.swarm4j.model.InvalidSpecException if they are unfit
    */
   public void rotateRoot(String root, String key) {

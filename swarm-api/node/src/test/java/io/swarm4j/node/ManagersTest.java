@@ -23,6 +23,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.TestRoot;
 import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.ManagerRpcService;
 import io.swarm4j.security.CertificateIssuer;
@@ -410,11 +411,7 @@ class ManagersTest {
     String oldToken = first.joinToken(NodeRole.WORKER);
 
     first.rotateRoot();
-    assertThat(
-            first
-                .swarm()
-                .await(view -> view.cluster().authority().rotation() == null, TestNodes.LIMIT))
-        .isTrue();
+    awaitTheNewRoot(first);
 
     assertThat(first.rootCertificate()).isNotEqualTo(oldRoot);
     assertThat(first.joinToken(NodeRole.WORKER)).isNotEqualTo(oldToken);
@@ -423,6 +420,30 @@ class ManagersTest {
     first.swarm().services().create(TestNodes.idle("web", 3));
     assertThat(first.swarm().services().await("web", TestNodes.LIMIT))
         .isInstanceOf(Convergence.Converged.class);
+  }
+
+  @Test
+  void aRootWithAnRsaKeyServesManagersAndWorkersAndGivesWayToAnother() throws IOException {
+    SwarmNode first = nodes.manager();
+    TestRoot own = TestRoot.of("RSA", 2048);
+
+    first.rotateRoot(own.certificate(), own.traditional());
+    awaitTheNewRoot(first);
+    assertThat(first.rootCertificate()).isEqualTo(own.certificate());
+    SwarmNode second = nodes.manager(first, "x2");
+    nodes.worker(second, "w1");
+
+    second.rotateRoot();
+    awaitTheNewRoot(second);
+    assertThat(second.rootCertificate()).isNotEqualTo(own.certificate());
+  }
+
+  private static void awaitTheNewRoot(SwarmNode manager) {
+    assertThat(
+            manager
+                .swarm()
+                .await(view -> view.cluster().authority().rotation() == null, TestNodes.LIMIT))
+        .isTrue();
   }
 
   @Test

@@ -6,21 +6,22 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.FeatureGate;
+import io.swarm4j.store.State;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 
 /** Implements the changes of the swarm's own settings. */
 public record ClusterApi(Host host) {
   /** Replaces the swarm's settings, if they are still at the given version. */
   public CompletionStage<Cluster> update(long version, ClusterSpec spec) {
-    return update(version, spec, UnaryOperator.identity());
+    return update(version, spec, (state, same) -> same);
   }
 
   /** The same together with another change of the swarm: both, or neither. */
   public CompletionStage<Cluster> update(
-      long version, ClusterSpec spec, UnaryOperator<Cluster> change) {
+      long version, ClusterSpec spec, BiFunction<State, Cluster, Cluster> change) {
     return host.submit(
         tx -> {
           Cluster present = tx.cluster();
@@ -37,6 +38,7 @@ public record ClusterApi(Host host) {
               .orThrow();
           Cluster next =
               change.apply(
+                  tx,
                   spec.equals(present.spec())
                       ? present
                       : locked(present.withSpec(spec), host.nodes().areProcesses()));

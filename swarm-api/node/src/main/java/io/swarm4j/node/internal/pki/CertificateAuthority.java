@@ -7,6 +7,7 @@ import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.internal.PrivateKeys;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
 import java.io.IOException;
@@ -17,6 +18,8 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,6 +37,7 @@ import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
@@ -48,7 +52,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * <p>The one place that knows the library for X.509. Immutable.
  */
 public final class CertificateAuthority {
-  private static final String SIGNATURE = "SHA256withECDSA";
+  private static final int FEWEST_RSA_BITS = 2048;
   private static final X500Principal ROOT = new X500Principal("CN=swarm-ca");
   private static final Duration ROOT_LIFE = Duration.ofDays(20 * 365);
   private static final Duration BACKDATED = Duration.ofHours(1);
@@ -106,7 +110,7 @@ public final class CertificateAuthority {
     List<X509Certificate> given =
         read(() -> Certificates.parse(rootPem), "root", "a certificate in PEM");
     X509Certificate root = given.get(0);
-    PrivateKey key = read(() -> Certificates.parseKey(keyPem), "key", "PKCS#8 in PEM");
+    PrivateKey key = read(() -> Certificates.parseKey(keyPem), "key", "an EC or RSA key in PEM");
     Check.of("Authority")
         .that(
             given.size() == 1,
@@ -119,7 +123,21 @@ public final class CertificateAuthority {
             "root",
             root.getNotAfter().toInstant(),
             "a year or more of life: CA certificate expires too soon")
-        .that(belongsTo(key, root), "key", "a key", "the private key of the root certificate")
+        .that(
+            key instanceof ECKey || key.getAlgorithm().equals("RSA"),
+            "key",
+            key.getAlgorithm(),
+            "an EC or RSA key")
+        .that(
+            rsaBits(key) == 0 || rsaBits(key) >= FEWEST_RSA_BITS,
+            "key",
+            "RSA with " + rsaBits(key) + " bits",
+            "at least " + FEWEST_RSA_BITS + " bits")
+        .that(
+            PrivateKeys.arePair(key, root.getPublicKey()),
+            "key",
+            "a key",
+            "the private key of the root certificate")
         .orThrow();
     return new CertificateAuthority(root, key, List.of(root), time);
   }
@@ -130,23 +148,21 @@ public final class CertificateAuthority {
       return parser.get();
     } catch (SwarmException malformed) {
       throw new InvalidSpecException(
-          List.of(new Fault(Fault.Code.INVALID, field, "unreadable text", accepted)));
+          List.of(
+              new Fault(
+                  Fault.Code.INVALID,
+                  field,
+                  "unreadable text",
+                  accepted + ", but " + malformed.getMessage())));
     }
   }
 
-  private static boolean belongsTo(PrivateKey key, X509Certificate certificate) {
-    try {
-      byte[] probe = {1, 2, 3};
-      java.security.Signature signer = java.security.Signature.getInstance(SIGNATURE);
-      signer.initSign(key);
-      signer.update(probe);
-      byte[] signature = signer.sign();
-      signer.initVerify(certificate.getPublicKey());
-      signer.update(probe);
-      return signer.verify(signature);
-    } catch (GeneralSecurityException unfit) {
-      return false;
-    }
+  private static int rsaBits(PrivateKey key) {
+    return key instanceof RSAKey rsa ? rsa.getModulus().bitLength() : 0;
+  }
+
+  private static ContentSigner signer(PrivateKey key) throws OperatorCreationException {
+    return new JcaContentSignerBuilder(PrivateKeys.signatureAlgorithm(key)).build(key);
   }
 
   public X509Certificate root() {
@@ -173,7 +189,7 @@ public final class CertificateAuthority {
     try {
       return new JcaPKCS10CertificationRequestBuilder(
               new X500Principal("CN=node"), pair.getPublic())
-          .build(new JcaContentSignerBuilder(SIGNATURE).build(pair.getPrivate()))
+          .build(signer(pair.getPrivate()))
           .getEncoded();
     } catch (OperatorCreationException | IOException unfit) {
       throw new SwarmException("a certificate request cannot be made", unfit);
@@ -265,8 +281,7 @@ public final class CertificateAuthority {
             new ExtendedKeyUsage(
                 new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
       }
-      return new JcaX509CertificateConverter()
-          .getCertificate(builder.build(new JcaContentSignerBuilder(SIGNATURE).build(issuerKey)));
+      return new JcaX509CertificateConverter().getCertificate(builder.build(signer(issuerKey)));
     } catch (CertIOException | GeneralSecurityException | OperatorCreationException unfit) {
       throw new SwarmException("a certificate cannot be made", unfit);
     }

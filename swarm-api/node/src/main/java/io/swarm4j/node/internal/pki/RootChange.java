@@ -4,6 +4,7 @@ import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -18,8 +19,10 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import java.security.interfaces.ECKey;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ public final class RootChange implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RootChange.class);
   private static final int BATCH = 30;
   private static final Duration PAUSE = Duration.ofSeconds(3);
+
+  /** The feature level from which managers can sign with an RSA key. */
+  private static final int RSA_ROOTS = 3;
 
   private final Consumer<NodeId> renew;
   private @Nullable Control control;
@@ -71,6 +77,27 @@ public final class RootChange implements Reconciler {
             new Payload(to.key().getEncoded()),
             Certificates.pem(List.of(present.crossSign(to.root()))),
             time.now()));
+  }
+
+  /**
+   * The cluster at a feature level at which all managers can sign with the key of a new root.
+   *
+   * @throws ConflictException if some nodes do not know that level
+   */
+  static Cluster fitFor(CertificateAuthority next, Cluster cluster, Collection<Node> nodes) {
+    if (next.key() instanceof ECKey || cluster.featureLevel() >= RSA_ROOTS) {
+      return cluster;
+    }
+    List<String> lagging = FeatureLevel.lagging(nodes, RSA_ROOTS);
+    if (!lagging.isEmpty()) {
+      throw new ConflictException(
+          "a root with an RSA key needs feature level "
+              + RSA_ROOTS
+              + ", which these nodes do not know yet, or cannot be asked: "
+              + String.join(", ", lagging)
+              + "; upgrade them, or use an EC key");
+    }
+    return cluster.withFeatureLevel(RSA_ROOTS);
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.swarm4j.node.NewSecrets;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
+import io.swarm4j.store.State;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -67,12 +69,15 @@ public record SwarmSecurity(Host host, Time time) {
   }
 
   public void rotateRoot(CertificateAuthority next) {
-    change(changing(next));
+    BiFunction<State, Cluster, Cluster> change = changing(next);
+    host.join(host.submit(tx -> tx.put(change.apply(tx, tx.cluster()))));
   }
 
-  private UnaryOperator<Cluster> changing(CertificateAuthority next) {
+  private BiFunction<State, Cluster, Cluster> changing(CertificateAuthority next) {
     Authority begun = begun(next);
-    return cluster -> cluster.withAuthority(authority(cluster).withRotation(begun.rotation()));
+    return (state, cluster) ->
+        RootChange.fitFor(next, cluster, state.nodes())
+            .withAuthority(authority(cluster).withRotation(begun.rotation()));
   }
 
   /** The authority once it changes to another root; refuses its own. */
@@ -124,20 +129,19 @@ public record SwarmSecurity(Host host, Time time) {
       changes.add(with(UnlockKey.create(Chance.secure())));
     }
     NewSecrets.Root root = secrets.root();
-    if (root != null) {
-      changes.add(changing(authority(root)));
-    }
+    BiFunction<State, Cluster, Cluster> rotation =
+        root == null ? (state, same) -> same : changing(authority(root));
     host.join(
         new ClusterApi(host)
             .update(
                 version,
                 spec,
-                cluster -> {
+                (state, cluster) -> {
                   Cluster changed = cluster;
                   for (UnaryOperator<Cluster> change : changes) {
                     changed = change.apply(changed);
                   }
-                  return changed;
+                  return rotation.apply(state, changed);
                 }));
   }
 }

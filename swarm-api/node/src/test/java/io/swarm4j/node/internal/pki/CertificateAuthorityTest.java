@@ -13,11 +13,16 @@ import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
 import io.swarm4j.time.VirtualTime;
+import java.io.IOException;
 import java.security.KeyPair;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class CertificateAuthorityTest {
   private static final Duration LIFE = Duration.ofDays(90);
@@ -108,6 +113,50 @@ class CertificateAuthorityTest {
     assertThatThrownBy(() -> CertificateAuthority.of(root, foreign, time))
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContaining("the private key of the root certificate");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RSA,2048", "EC,256", "EC,384", "EC,521"})
+  void aRootOfOnesOwnSignsWithItsKeyInEitherForm(String algorithm, int bits) throws IOException {
+    TestRoot own = TestRoot.of(algorithm, bits);
+
+    for (String pem : List.of(own.pkcs8(), own.traditional())) {
+      CertificateAuthority given = CertificateAuthority.of(own.certificate(), pem, time);
+      PrivateKey stored = Certificates.readKey(given.key().getEncoded());
+      CertificateAuthority signer = new CertificateAuthority(given.root(), stored, List.of(), time);
+
+      assertThat(new Trust(List.of(given.root())).identify(issue(signer), time.now()))
+          .isEqualTo(NODE);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RSA,1024,at least 2048 bits", "Ed25519,255,an EC or RSA key"})
+  void aRootWithAnUnfitKeyIsRefused(String algorithm, int bits, String remedy) {
+    TestRoot own = TestRoot.of(algorithm, bits);
+
+    assertThatThrownBy(() -> CertificateAuthority.of(own.certificate(), own.pkcs8(), time))
+        .isInstanceOf(InvalidSpecException.class)
+        .hasMessageContaining(remedy);
+  }
+
+  @Test
+  void aKeyThatCannotBeReadIsRefusedWithTheCause() throws IOException {
+    TestRoot own = TestRoot.of("EC", 256);
+    String pem = own.traditional();
+    String begin = "BEGIN EC PRIVATE KEY-----\n";
+
+    Map.of(
+            own.pkcs8().replace("PRIVATE", "ENCRYPTED PRIVATE"), "passphrase",
+            pem.replace(begin, begin + "Proc-Type: 4,ENCRYPTED\n"), "passphrase",
+            pem.replace(begin, begin + "MH8A"), "damaged",
+            pem.substring(0, pem.length() - 40), "cut short",
+            pem.replace("EC PRIVATE", "OPENSSH PRIVATE"), "convert it to PKCS #8")
+        .forEach(
+            (text, cause) ->
+                assertThatThrownBy(() -> CertificateAuthority.of(own.certificate(), text, time))
+                    .isInstanceOf(InvalidSpecException.class)
+                    .hasMessageContaining(cause));
   }
 
   @Test
