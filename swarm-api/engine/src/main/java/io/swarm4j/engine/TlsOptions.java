@@ -1,35 +1,56 @@
 package io.swarm4j.engine;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.security.internal.PrivateKeys;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.text.internal.TextFile;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * How an endpoint proves itself over TCP, and whom it lets in; PEM files.
  *
- * @param certificate the server's certificate chain
- * @param key its private key
+ * @param certificate the server's certificate, then those that lead to its root
+ * @param key its private key without a passphrase: PKCS #8, PKCS #1 or SEC 1
  * @param clientAuthority certificates that clients' certificates must descend from; null lets
  *     anybody in who reaches the port
  */
 public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthority) {
 
   SslContext context() {
+    List<X509Certificate> chain = read(certificate, Certificates::parse);
+    PrivateKey own = read(key, PrivateKeys::parse);
+    if (!PrivateKeys.arePair(own, chain.get(0).getPublicKey())) {
+      throw new SwarmException(
+          key
+              + " is not the private key of the first certificate in "
+              + certificate
+              + " ("
+              + chain.get(0).getSubjectX500Principal()
+              + "); use the key for which that certificate was issued");
+    }
+    warnUnlessValid(certificate, chain.get(0));
     try {
       SslContextBuilder builder =
-          SslContextBuilder.forServer(pem(certificate), pem(key)).protocols("TLSv1.3", "TLSv1.2");
+          SslContextBuilder.forServer(own, chain).protocols("TLSv1.3", "TLSv1.2");
       if (clientAuthority != null) {
-        builder.trustManager(pem(clientAuthority)).clientAuth(ClientAuth.REQUIRE);
+        builder
+            .trustManager(read(clientAuthority, Certificates::parse))
+            .clientAuth(ClientAuth.REQUIRE);
       }
       return builder.build();
     } catch (SSLException | IllegalArgumentException unusable) {
@@ -38,13 +59,29 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
     }
   }
 
-  private static InputStream pem(Path file) {
+  /** No refusal: a node has to run its tasks even if a renewal of this certificate was missed. */
+  private static void warnUnlessValid(Path file, X509Certificate certificate) {
     try {
-      return new ByteArrayInputStream(TextFile.pem(file));
+      certificate.checkValidity();
+    } catch (CertificateException outdated) {
+      LoggerFactory.getLogger(TlsOptions.class)
+          .warn(
+              "clients will refuse the certificate in {}, which has expired or is not valid yet"
+                  + " (valid from {} until {}); renew it, or set the clock",
+              file,
+              certificate.getNotBefore().toInstant(),
+              certificate.getNotAfter().toInstant());
+    }
+  }
+
+  private static <T> T read(Path file, Function<String, T> parser) {
+    String refusal = "cannot read " + file + ", which TLS needs: ";
+    try {
+      return parser.apply(new String(TextFile.pem(file), US_ASCII));
     } catch (IOException unreadable) {
-      throw new SwarmException(
-          "cannot read " + file + ", which TLS needs: " + FileErrors.reason(unreadable, file),
-          unreadable);
+      throw new SwarmException(refusal + FileErrors.reason(unreadable, file), unreadable);
+    } catch (SwarmException unfit) {
+      throw new SwarmException(refusal + unfit.getMessage(), unfit);
     }
   }
 

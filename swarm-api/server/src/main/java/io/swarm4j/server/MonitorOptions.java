@@ -53,7 +53,7 @@ final class MonitorOptions {
   @Option(
       names = "--monitor-key",
       paramLabel = "FILE",
-      description = "Its private key, PKCS #8 in PEM.")
+      description = "Its private key, PEM without a passphrase.")
   private @Nullable Path key;
 
   @Option(
