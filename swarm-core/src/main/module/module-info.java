@@ -27,6 +27,12 @@ module io.swarm4j.core {
       io.swarm4j,
       io.swarm4j.network,
       io.swarm4j.node;
+  exports io.swarm4j.model.internal to
+      io.swarm4j,
+      io.swarm4j.engine,
+      io.swarm4j.node,
+      io.swarm4j.scheduler,
+      io.swarm4j.server;
   exports io.swarm4j.orchestrator to
       io.swarm4j,
       io.swarm4j.network,
@@ -54,4 +60,7 @@ module io.swarm4j.core {
       io.swarm4j,
       io.swarm4j.engine,
       io.swarm4j.scheduler;
+  exports io.swarm4j.store.internal to
+      io.swarm4j,
+      io.swarm4j.engine;
 }

@@ -61,6 +61,7 @@ public interface Stacks {
   /**
    * The warnings of the last deployment of each stack, by stack; stacks without warnings are left
    * out. Warnings are not part of the swarm's state, so this has only deployments by this process.
+   * The live page shows them, so those about a key that may hold a password name only its place.
    */
   default Map<String, List<String>> warnings() {
     return Map.of();

@@ -84,4 +84,10 @@ public record TaskContext(
       }
     }
   }
+
+  /** Without variables and files. */
+  @Override
+  public String toString() {
+    return "TaskContext[" + name + ", task=" + task.id() + "]";
+  }
 }

@@ -15,11 +15,15 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -51,6 +55,7 @@ final class TaskRun {
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
   private List<TaskFile> given = List.of();
+  private Map<String, String> variables = Map.of();
   private boolean refreshing;
   private boolean stopping;
   private boolean gone;
@@ -180,7 +185,9 @@ final class TaskRun {
       return;
     }
     given = latest.files();
-    Container made = agent.runtime().create(new TaskTemplates(agent, latest).context());
+    TaskContext context = new TaskTemplates(agent, latest).context();
+    variables = context.env();
+    Container made = agent.runtime().create(context);
     container = made;
     become(TaskState.ACCEPTED, "accepted");
     become(TaskState.PREPARING, "preparing");
@@ -522,10 +529,29 @@ final class TaskRun {
   private void become(TaskState state, String message, String err, @Nullable Reason reason) {
     if (!gone && state.isAfter(status.state())) {
       status =
-          new TaskStatus(
-              state, loop.now(), message, err, reason, status.container(), status.health());
+          redacted(
+              new TaskStatus(
+                  state, loop.now(), message, err, reason, status.container(), status.health()));
       agent.changed(this);
     }
+  }
+
+  /** Runtimes and tasks quote what they were given, which must not leave this node. */
+  private TaskStatus redacted(TaskStatus reported) {
+    Assignment latest = assignment;
+    if (latest == null || !Disclosure.hasRuntimeText(reported)) {
+      return reported; // without a spec it is redacted when it is shown
+    }
+    Redactor redactor = Redactor.ofTaskErrors(latest.service());
+    for (List<TaskFile> files : List.of(given, latest.files())) {
+      for (TaskFile file : files) {
+        String kind = file.kind() == TaskFile.Kind.SECRET ? "secret " : "config ";
+        redactor.hide(kind + file.target().name(), file.content());
+      }
+    }
+    Map<String, String> filledIn = new TreeMap<>(variables);
+    filledIn.keySet().retainAll(latest.service().task().container().env().keySet());
+    return redactor.hideVariables(filledIn).redact(reported);
   }
 
   /** Goes on, on the loop, with what a stage brings; at once if it is there already. */

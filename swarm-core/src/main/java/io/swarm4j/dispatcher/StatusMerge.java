@@ -8,7 +8,9 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.TaskErrors;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +19,9 @@ import java.util.Set;
  * Takes a node's word on a task into the state: only of tasks that it was given, and only forward.
  */
 final class StatusMerge {
+  /** The feature level from which agents redact what they report. */
+  private static final int REDACTING_AGENTS = 3;
+
   private StatusMerge() {}
 
   static void apply(Transaction tx, NodeId node, List<ToManager.TaskReport> reports) {
@@ -48,10 +53,21 @@ final class StatusMerge {
         || task.state().isTerminal()) {
       return;
     }
-    TaskStatus merged = keepingHold(task, reported);
+    TaskStatus merged = keepingHold(task, redacted(tx, task, reported));
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }
+  }
+
+  /** Agents of version 0.2.0 report the text of their runtime as it is. */
+  private static TaskStatus redacted(Transaction tx, Task task, TaskStatus reported) {
+    if (!Disclosure.hasRuntimeText(reported)) {
+      return reported;
+    }
+    Node node = task.nodeId() == null ? null : tx.node(task.nodeId());
+    return node == null || node.description().featureLevel() < REDACTING_AGENTS
+        ? TaskErrors.forInspection(tx, task.withStatus(reported))
+        : reported;
   }
 
   /**

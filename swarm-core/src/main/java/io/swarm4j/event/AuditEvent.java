@@ -1,6 +1,7 @@
 package io.swarm4j.event;
 
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.RecordText;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,12 @@ public sealed interface AuditEvent {
       implements AuditEvent {
     public ExecStarted {
       command = List.copyOf(command);
+    }
+
+    /** Without the command. */
+    @Override
+    public String toString() {
+      return RecordText.of(this);
     }
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.TaskErrors;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +50,11 @@ public record Relocation(String task, String from, String to, String why) {
    * so, where to and why.
    */
   public static String remark(State state, Task task) {
-    String error = task.status().err();
+    return remark(state, task, TaskErrors.forInspection(state, task).err());
+  }
+
+  /** The same with that form of its error which the reader may see. */
+  public static String remark(State state, Task task, String error) {
     Relocation arrival = task.state().isBefore(TaskState.RUNNING) ? to(state, task) : null;
     if (arrival != null && task.isDesiredAlive()) {
       String text = "moving from " + arrival.from();

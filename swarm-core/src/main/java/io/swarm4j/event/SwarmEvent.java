@@ -4,6 +4,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.RecordText;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import java.time.Instant;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Something that happened, once it is committed.
  *
  * <p>Events follow from committed changes and nothing else, so that whoever watches from a revision
- * sees the same ones.
+ * sees the same ones. The text form of an event, which is likely to be logged, has only the values
+ * that are known to be harmless.
  */
 public sealed interface SwarmEvent {
 
@@ -24,7 +26,12 @@ public sealed interface SwarmEvent {
   Instant at();
 
   /** A task was made. */
-  record TaskCreated(long revision, Instant at, Task task) implements SwarmEvent {}
+  record TaskCreated(long revision, Instant at, Task task) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A task's state, desired state, node or reason is another than before. */
   record TaskChanged(long revision, Instant at, Task before, Task after) implements SwarmEvent {
@@ -33,29 +40,69 @@ public sealed interface SwarmEvent {
     public boolean isTransition() {
       return before.state() != after.state();
     }
+
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
   }
 
   /** A task was forgotten. */
-  record TaskDeleted(long revision, Instant at, Task task) implements SwarmEvent {}
+  record TaskDeleted(long revision, Instant at, Task task) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A service was made. */
-  record ServiceCreated(long revision, Instant at, Service service) implements SwarmEvent {}
+  record ServiceCreated(long revision, Instant at, Service service) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A service's spec, addresses or roll-out is another than before. */
   record ServiceChanged(long revision, Instant at, Service before, Service after)
-      implements SwarmEvent {}
+      implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A service was removed; its tasks are about to end. */
-  record ServiceRemoved(long revision, Instant at, Service service) implements SwarmEvent {}
+  record ServiceRemoved(long revision, Instant at, Service service) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A node joined. */
-  record NodeJoined(long revision, Instant at, Node node) implements SwarmEvent {}
+  record NodeJoined(long revision, Instant at, Node node) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A node's status, availability, role or labels are other than before. */
-  record NodeChanged(long revision, Instant at, Node before, Node after) implements SwarmEvent {}
+  record NodeChanged(long revision, Instant at, Node before, Node after) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** A node was removed from the list. */
-  record NodeRemoved(long revision, Instant at, Node node) implements SwarmEvent {}
+  record NodeRemoved(long revision, Instant at, Node node) implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /**
    * Any other object was made, changed or deleted; exactly one of the two is null for the first and
@@ -63,7 +110,12 @@ public sealed interface SwarmEvent {
    */
   record ObjectChanged(
       long revision, Instant at, @Nullable StoreObject before, @Nullable StoreObject after)
-      implements SwarmEvent {}
+      implements SwarmEvent {
+    @Override
+    public String toString() {
+      return RecordText.of(this);
+    }
+  }
 
   /** What a change of a commit means. */
   static SwarmEvent of(Commit commit, Change change) {

@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Disclosure;
+
 /**
  * One thing that is wrong with a request.
  *
@@ -10,6 +12,13 @@ package io.swarm4j.model;
  * @param accepted what would have been accepted
  */
 public record Fault(Code code, String path, String value, String accepted) {
+
+  /** Hides a join token or key that was given in place of something else. */
+  public Fault {
+    if (value != null) {
+      value = Disclosure.withoutCredentials(value);
+    }
+  }
 
   /** Kinds of mistakes. */
   public enum Code {

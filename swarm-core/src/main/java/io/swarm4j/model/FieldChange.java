@@ -1,14 +1,7 @@
 package io.swarm4j.model;
 
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import io.swarm4j.model.internal.RecordText;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,58 +21,7 @@ public record FieldChange(String path, @Nullable String before, @Nullable String
    * differs is one change.
    */
   public static <T extends Record> List<FieldChange> between(T before, T after) {
-    List<FieldChange> changes = new ArrayList<>();
-    compare("", before, after, changes);
-    return List.copyOf(changes);
-  }
-
-  private static void compare(
-      String path, @Nullable Object before, @Nullable Object after, List<FieldChange> changes) {
-    if (Objects.equals(before, after)) {
-      return;
-    }
-    if (before instanceof Record one && after instanceof Record other && areAlike(one, other)) {
-      for (RecordComponent component : one.getClass().getRecordComponents()) {
-        compare(
-            below(path, component.getName()), get(one, component), get(other, component), changes);
-      }
-    } else if (before instanceof Map<?, ?> one && after instanceof Map<?, ?> other) {
-      Set<Object> keys = new LinkedHashSet<>(one.keySet());
-      keys.addAll(other.keySet());
-      keys.forEach(key -> compare(below(path, key), one.get(key), other.get(key), changes));
-    } else if (before instanceof List<?> one && after instanceof List<?> other) {
-      for (int i = 0; i < Math.max(one.size(), other.size()); i++) {
-        compare(path + "[" + i + "]", at(one, i), at(other, i), changes);
-      }
-    } else {
-      changes.add(new FieldChange(path, text(before), text(after)));
-    }
-  }
-
-  /** Variants of a sealed type are values as a whole, and so are records of a single field. */
-  private static boolean areAlike(Record one, Record other) {
-    return one.getClass() == other.getClass() && one.getClass().getRecordComponents().length > 1;
-  }
-
-  private static @Nullable Object get(Record from, RecordComponent component) {
-    try {
-      return component.getAccessor().invoke(from);
-    } catch (IllegalAccessException | InvocationTargetException hidden) {
-      throw new IllegalStateException(component + " cannot be read", hidden);
-    }
-  }
-
-  private static @Nullable Object at(List<?> list, int index) {
-    return index < list.size() ? list.get(index) : null;
-  }
-
-  private static String below(String path, Object part) {
-    return path.isEmpty() ? part.toString() : path + "." + part;
-  }
-
-  private static @Nullable String text(@Nullable Object value) {
-    Object plain = value instanceof Optional<?> optional ? optional.orElse(null) : value;
-    return plain == null ? null : plain.toString();
+    return RecordText.allChanges(before, after);
   }
 
   @Override

@@ -97,7 +97,7 @@ public record JobPolicy(
                     new Fault(
                         Fault.Code.UNKNOWN_REFERENCE,
                         "parameters." + name,
-                        value,
+                        name,
                         "parameters of the job: " + (known.isEmpty() ? "none" : known)));
               }
             });

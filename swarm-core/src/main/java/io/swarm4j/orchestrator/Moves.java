@@ -17,6 +17,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -137,7 +138,7 @@ final class Moves {
 
   /** The other tasks of its service would each wait as long, one after the other. */
   private static void giveUpRebalancing(Transaction tx, Task successor) {
-    String err = successor.status().err();
+    String err = Disclosure.summary(successor.status()).err();
     String why =
         tx.nameOf(successor)
             + " could not move in time: "

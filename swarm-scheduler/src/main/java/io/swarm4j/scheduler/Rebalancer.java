@@ -8,6 +8,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RestartSupervisor;
@@ -178,7 +179,7 @@ public final class Rebalancer implements Reconciler {
             + " failed on "
             + (node == null ? "its new node" : node.hostname())
             + ": "
-            + task.status().err()
+            + Disclosure.summary(task.status()).err()
         : null;
   }
 

@@ -167,7 +167,11 @@ final class EngineWatch implements AutoCloseable {
       try {
         listener.event(event);
       } catch (RuntimeException fault) {
-        LOG.warn("an event of the engine could not be followed: {}", event, fault);
+        LOG.warn(
+            "an event of the engine could not be followed: {} of {}",
+            event.getAction() == null ? "" : event.getAction().replaceFirst("(?s):.*", ""),
+            event.getId(),
+            fault);
       }
     }
 

@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Interpolation {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
+  private static final Pattern USE = Pattern.compile("\\$\\{?(" + NAME + ")");
   private static final int DEEPEST = 16;
 
   /** Variables have produced more than a whole file may. */
@@ -75,6 +77,11 @@ final class Interpolation {
   static String applyLoosely(
       String text, Function<String, @Nullable String> variables, Consumer<String> unset) {
     return new Interpolation(variables, unset, () -> {}, text, true).run(true, false, 0);
+  }
+
+  /** The names that follow the dollar signs of a text. */
+  static Stream<String> names(String text) {
+    return USE.matcher(text).results().map(use -> use.group(1));
   }
 
   /** Reads up to the end, or to the brace that closes the form; evaluates unless not wanted. */

@@ -3,14 +3,18 @@ package io.swarm4j.compose;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Redactor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,7 @@ final class Reading {
   private final Set<String> faultyPaths = new LinkedHashSet<>();
   private final Set<Warning> warnings = new LinkedHashSet<>();
   private final Comparator<Mark> order;
+  private final Map<String, Set<String>> hidden = new LinkedHashMap<>();
   private long produced;
 
   /**
@@ -113,6 +118,7 @@ final class Reading {
                       "variable " + unset + " is not set; the empty string stands for it"),
               () -> loneDollar(at));
       if (!text.equals(raw)) {
+        filledIn(at.path(), raw);
         spend(at, text.length());
       }
       return text;
@@ -123,6 +129,43 @@ final class Reading {
       at.fault(Code.INVALID, raw, "'" + Value.shorten(raw) + "': " + malformed.getMessage());
       return null;
     }
+  }
+
+  /** Remembers the variables in a scalar, whose values messages about it must not quote. */
+  private void filledIn(String path, String raw) {
+    if (!Disclosure.showsComposeKey(path)) {
+      Interpolation.names(raw)
+          .filter(variables::containsKey)
+          .forEach(name -> hidden.computeIfAbsent(path, first -> new TreeSet<>()).add(name));
+    }
+  }
+
+  /** Knows the variables that were filled in at a key, above it or below it. */
+  private Redactor redactor(String path) {
+    Set<String> names = new TreeSet<>();
+    hidden.forEach(
+        (key, used) -> {
+          if (isWithin(key, path) || isWithin(path, key)) {
+            names.addAll(used);
+          }
+        });
+    Redactor redactor = new Redactor();
+    names.forEach(name -> redactor.hide("variable " + name, variables.getOrDefault(name, "")));
+    return redactor;
+  }
+
+  private static boolean isWithin(String path, String outer) {
+    return path.equals(outer) || path.startsWith(outer + ".") || path.startsWith(outer + "[");
+  }
+
+  private ComposeFault redacted(ComposeFault fault) {
+    Redactor redactor = redactor(fault.path());
+    return new ComposeFault(
+        fault.mark(),
+        fault.code(),
+        fault.path(),
+        redactor.redact(fault.value()),
+        redactor.redact(fault.message()));
   }
 
   private void loneDollar(Value at) {
@@ -184,12 +227,7 @@ final class Reading {
 
   /** Whether a fault was found at a path or below it. */
   boolean isFaulty(String path) {
-    return faultyPaths.stream()
-        .anyMatch(
-            faulty ->
-                faulty.equals(path)
-                    || faulty.startsWith(path + ".")
-                    || faulty.startsWith(path + "["));
+    return faultyPaths.stream().anyMatch(faulty -> isWithin(faulty, path));
   }
 
   /** How many faults the run has found so far. */
@@ -205,6 +243,7 @@ final class Reading {
   /** All faults in the order of the file; see {@link ComposeException} for what else it knows. */
   ComposeException exception(@Nullable Stack rest, List<String> refused) {
     List<ComposeFault> ordered = new ArrayList<>(faults);
+    ordered.replaceAll(this::redacted);
     ordered.sort(Comparator.comparing(ComposeFault::mark, order));
     return new ComposeException(ordered, rest, refused);
   }
@@ -212,6 +251,9 @@ final class Reading {
   /** All warnings in the order of the file. */
   List<Warning> warnings() {
     List<Warning> ordered = new ArrayList<>(warnings);
+    ordered.replaceAll(
+        each ->
+            new Warning(each.mark(), each.path(), redactor(each.path()).redact(each.message())));
     ordered.sort(Comparator.comparing(Warning::mark, order));
     return ordered;
   }

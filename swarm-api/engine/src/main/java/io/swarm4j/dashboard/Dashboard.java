@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.Convergence.Problem;
+import io.swarm4j.ServiceAccount;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
@@ -19,6 +21,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import java.time.Instant;
@@ -129,7 +133,7 @@ public final class Dashboard implements AutoCloseable {
       return new Response.Streamed(
           200,
           Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store"),
-          sink -> LiveState.start(swarm, sink));
+          sink -> LiveState.start(swarm, sink, output));
     } else if (path.equals(List.of("warnings"))) {
       return warnings();
     } else if (path.get(0).equals("tasks") && path.size() > 1) {
@@ -177,8 +181,11 @@ public final class Dashboard implements AutoCloseable {
   }
 
   private ObjectNode describe(Task task, View view) {
-    ObjectNode json = StateJson.task(task, view).put("output", output);
-    Explanation why = swarm.tasks().explain(task, view);
+    ObjectNode json = StateJson.task(task, view, output).put("output", output);
+    Explanation why =
+        swarm
+            .tasks()
+            .explain(output ? task : task.withStatus(Disclosure.summary(task.status())), view);
     json.set("placement", PlacementFacts.of(why, task, view));
     if (why.account() != null) {
       json.set("account", StateJson.account(why.account()));
@@ -193,7 +200,7 @@ public final class Dashboard implements AutoCloseable {
     try {
       if (kind.equals("services")) {
         Service service = view.service(ServiceId.parse(text));
-        account = service == null ? null : swarm.services().explain(service, view).inWords();
+        account = service == null ? null : shown(swarm.services().explain(service, view), view);
       } else if (kind.equals("nodes")) {
         Node node = view.node(NodeId.parse(text));
         account = node == null ? null : swarm.nodes().explain(node, view).inWords();
@@ -204,6 +211,32 @@ public final class Dashboard implements AutoCloseable {
     return account == null
         ? page(404, "page not found")
         : data(Json.object().set("account", StateJson.account(account)));
+  }
+
+  /** An account, with the text of runtimes and tasks only where their output is shown too. */
+  private Account shown(ServiceAccount account, View view) {
+    if (output) {
+      return account.inWords();
+    }
+    return new ServiceAccount(
+            account.service(),
+            account.standing(),
+            account.wanted(),
+            account.running(),
+            account.completed(),
+            account.doing(),
+            account.since(),
+            account.problems().stream().map(problem -> summary(problem, view)).toList())
+        .inWords();
+  }
+
+  private static Problem summary(Problem problem, View view) {
+    Task task = problem.task() == null ? null : view.task(problem.task());
+    if (task == null || !Disclosure.hasRuntimeText(task.status())) {
+      return problem;
+    }
+    TaskStatus shown = Disclosure.summary(task.status());
+    return new Problem(task.id(), problem.name(), problem.state(), shown.reason(), shown.err());
   }
 
   static Response data(JsonNode json) {

@@ -15,19 +15,21 @@ import java.util.function.Function;
  */
 final class LiveSnapshot extends StatePieces<byte[]> {
   private static final int TASKS_PER_EVENT = 100;
+  private final boolean output;
 
-  LiveSnapshot(View view) {
+  LiveSnapshot(View view, boolean output) {
     super(view);
+    this.output = output;
   }
 
   @Override
   byte[] piece(boolean first) {
     if (first) {
       ObjectNode state = StateJson.withoutTasks(view);
-      state.set("tasks", some(task -> StateJson.task(task, view)));
+      state.set("tasks", some(task -> StateJson.task(task, view, output)));
       return StateJson.event("snapshot", state.put("more", tasks.hasNext()));
     }
-    ArrayNode more = some(task -> StateJson.change(new Change(null, task), view));
+    ArrayNode more = some(task -> StateJson.change(new Change(null, task), view, output));
     return tasks.hasNext()
         ? StateJson.event("changes", more)
         : StateJson.event("complete", Json.object().set("changes", more));

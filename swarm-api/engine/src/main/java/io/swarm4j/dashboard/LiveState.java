@@ -25,17 +25,19 @@ import org.jspecify.annotations.Nullable;
 final class LiveState implements ChangeFeed.Listener {
   private final Swarm swarm;
   private final Sink sink;
+  private final boolean output;
   private @Nullable AutoCloseable watch;
   private boolean waiting;
   private boolean ended;
 
-  private LiveState(Swarm swarm, Sink sink) {
+  private LiveState(Swarm swarm, Sink sink, boolean output) {
     this.swarm = swarm;
     this.sink = sink;
+    this.output = output;
   }
 
-  static void start(Swarm swarm, Sink sink) {
-    LiveState live = new LiveState(swarm, sink);
+  static void start(Swarm swarm, Sink sink, boolean output) {
+    LiveState live = new LiveState(swarm, sink, output);
     sink.whenEnded(live::end);
     live.sendAll();
   }
@@ -47,7 +49,7 @@ final class LiveState implements ChangeFeed.Listener {
 
   private void sendAll() {
     View view = swarm.knownView(); // what is newer follows
-    sendRest(view.revision(), new LiveSnapshot(view));
+    sendRest(view.revision(), new LiveSnapshot(view, output));
   }
 
   private synchronized void sendRest(long revision, Iterator<byte[]> events) {
@@ -106,8 +108,8 @@ final class LiveState implements ChangeFeed.Listener {
     }
   }
 
-  private static void add(ArrayNode list, Change change, View view) {
-    JsonNode json = StateJson.change(change, view);
+  private void add(ArrayNode list, Change change, View view) {
+    JsonNode json = StateJson.change(change, view, output);
     if (json != null) {
       list.add(json);
     }

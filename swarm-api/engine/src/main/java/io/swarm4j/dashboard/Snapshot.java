@@ -20,7 +20,7 @@ final class Snapshot extends StatePieces<String> {
       separator = "";
     }
     for (int i = 0; i < TASKS_PER_PIECE && tasks.hasNext(); i++) {
-      piece.append(separator).append(StateJson.line(StateJson.task(tasks.next(), view)));
+      piece.append(separator).append(StateJson.line(StateJson.task(tasks.next(), view, false)));
       separator = ",";
     }
     return tasks.hasNext() ? piece.toString() : piece.append("]}").toString();

@@ -16,10 +16,13 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import java.util.Locale;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +53,7 @@ final class StateJson {
   }
 
   /** One change: the object as it is now, or only its kind and id if it is gone. */
-  static @Nullable JsonNode change(Change change, View view) {
+  static @Nullable JsonNode change(Change change, View view, boolean output) {
     StoreObject object = change.latest();
     boolean gone =
         change.after() == null || (object instanceof Service service && service.isRemoved());
@@ -70,7 +73,7 @@ final class StateJson {
     } else if (object instanceof Service service) {
       json.set("now", service(service));
     } else if (object instanceof Task task) {
-      json.set("now", task(task, view));
+      json.set("now", task(task, view, output));
     }
     return json;
   }
@@ -139,7 +142,14 @@ final class StateJson {
     return port.published() + "→" + port.target() + "/" + lower(port.protocol());
   }
 
-  static ObjectNode task(Task task, View view) {
+  /**
+   * A task with its state and its error.
+   *
+   * @param output whether the reader may see what tasks write, and so the text of errors
+   */
+  static ObjectNode task(Task task, View view, boolean output) {
+    TaskStatus shown =
+        output ? TaskErrors.forInspection(view, task) : Disclosure.summary(task.status());
     TaskSpec spec = view.specOf(task).task();
     String image = spec.container().image();
     Resources reserved = spec.resources().reserved();
@@ -154,7 +164,7 @@ final class StateJson {
             .put("version", task.specVersion())
             .put("cpus", reserved.nanoCpus() / 1e9)
             .put("memory", reserved.memoryBytes())
-            .put("error", Relocation.remark(view, task));
+            .put("error", Relocation.remark(view, task, shown.err()));
     Relocation move = Relocation.to(view, task);
     if (move != null) {
       json.put("movedFrom", move.from()).put("movedFor", move.why());
@@ -178,14 +188,13 @@ final class StateJson {
   }
 
   /** Where a task is. */
-  static ObjectNode step(Task task) {
+  private static ObjectNode step(Task task) {
     Reason reason = task.status().reason();
     return Json.object()
         .put("state", task.state().text())
         .put("desired", task.desiredState().text())
         .put("at", Json.time(task.status().at()))
         .put("message", task.status().message())
-        .put("error", task.status().err())
         .put("reason", reason == null || reason instanceof Reason.InProgress ? "" : words(reason));
   }
 

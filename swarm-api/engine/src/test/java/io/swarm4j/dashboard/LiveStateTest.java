@@ -41,7 +41,7 @@ class LiveStateTest {
 
   @Test
   void aPageThatDoesNotReadIsSentNothingMore() throws InterruptedException {
-    LiveState.start(swarm, reader);
+    LiveState.start(swarm, reader, true);
     String first = reader.take();
     assertThat(first).startsWith("event: snapshot\ndata: {").endsWith("\"more\":true}\n\n");
     assertThat(reader.pieces).isEmpty();

@@ -177,7 +177,7 @@ final class Launch {
     if (terminal != null) {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
-    spec.env().forEach((name, value) -> builder.environment().put(name, mapped(value)));
+    spec.env().forEach((name, value) -> set(builder, name, mapped(value)));
     if (spec.workingDir() != null) {
       builder.directory(workingDir().resolve(spec.workingDir()).toFile());
     }
@@ -187,8 +187,20 @@ final class Launch {
   private ProcessBuilder builder(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(wrapped(command)).directory(workingDir().toFile());
     builder.environment().clear();
-    builder.environment().putAll(env);
+    env.forEach((name, value) -> set(builder, name, value));
     return builder;
+  }
+
+  /** The JDK's own refusal would quote the value. */
+  private static void set(ProcessBuilder builder, String name, String value) {
+    if (value.indexOf('\0') >= 0) {
+      throw failed(
+          "variable "
+              + name
+              + " contains a NUL character, which no process can be given; if it comes from a"
+              + " secret or config, save that as UTF-8, not as UTF-16");
+    }
+    builder.environment().put(name, value);
   }
 
   private List<String> wrapped(List<String> command) {

@@ -1,21 +1,29 @@
 package io.swarm4j.store.history;
 
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Mount;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.Disclosure;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the values of environment variables and registry logins out of the history: they are or may
- * be passwords, which shall not outlive the service. What remains says in which version of the spec
- * a value was another one.
+ * Keeps the values of variables, job parameters, options of volume and log drivers, and registry
+ * logins out of the stored history: they are or may be passwords, which shall not outlive the
+ * service. What remains says in which version of the spec a value was another one.
  */
 final class HiddenValues {
   /** In place of a value that is the same in the next version of the spec. */
@@ -33,7 +41,8 @@ final class HiddenValues {
     for (int i = 0; i < specs.size(); i++) {
       hidden.add(hide(specs.get(i), i == 0 ? null : specs.get(i - 1).spec()));
     }
-    return withSpecs(service, hidden);
+    JobStatus job = service.job();
+    return withSpecs(job == null ? service : service.withJob(withoutParameters(job)), hidden);
   }
 
   /** Specs that a service is about to drop, without values that no later spec has. */
@@ -52,15 +61,15 @@ final class HiddenValues {
 
   private static SpecRevision hide(SpecRevision revision, @Nullable ServiceSpec next) {
     String other = "(hidden, as in version " + revision.version() + ")";
-    Map<String, String> later = next == null ? Map.of() : env(next);
-    Map<String, String> env = new LinkedHashMap<>(env(revision.spec()));
-    env.replaceAll((name, value) -> value.equals(later.get(name)) ? SAME : other);
+    Map<String, String> later = next == null ? Map.of() : values(next);
+    Map<String, String> values = new LinkedHashMap<>(values(revision.spec()));
+    values.replaceAll((name, value) -> value.equals(later.get(name)) ? SAME : other);
     Payload login = revision.spec().registryLogin();
     if (login != null) {
       boolean same = next != null && login.equals(next.registryLogin());
       login = same ? SAME_LOGIN : Payload.of(other);
     }
-    return with(revision, env, login);
+    return with(revision, values, login);
   }
 
   /** A service whose equal values are equal again. */
@@ -73,16 +82,17 @@ final class HiddenValues {
   /** Specs, the newest first, whose equal values are equal again. */
   static List<SpecRevision> reveal(List<SpecRevision> specs) {
     List<SpecRevision> revealed = new ArrayList<>();
-    Map<String, String> laterEnv = Map.of();
+    Map<String, String> laterValues = Map.of();
     Payload laterLogin = null;
     for (SpecRevision revision : specs) {
-      Map<String, String> next = laterEnv;
-      Map<String, String> env = new LinkedHashMap<>(env(revision.spec()));
-      env.replaceAll((name, value) -> value.equals(SAME) ? next.getOrDefault(name, SAME) : value);
+      Map<String, String> next = laterValues;
+      Map<String, String> values = new LinkedHashMap<>(values(revision.spec()));
+      values.replaceAll(
+          (name, value) -> value.equals(SAME) ? next.getOrDefault(name, SAME) : value);
       Payload login = revision.spec().registryLogin();
       login = SAME_LOGIN.equals(login) && laterLogin != null ? laterLogin : login;
-      revealed.add(with(revision, env, login));
-      laterEnv = env;
+      revealed.add(with(revision, values, login));
+      laterValues = values;
       laterLogin = login;
     }
     return revealed;
@@ -102,19 +112,67 @@ final class HiddenValues {
     return sorted;
   }
 
-  private static Map<String, String> env(ServiceSpec spec) {
-    return spec.task().container().env();
+  /** The variables, parameters and options of a spec, each under a key of its own. */
+  private static Map<String, String> values(ServiceSpec spec) {
+    Map<String, String> values = new HashMap<>();
+    ServiceSpec unused =
+        replace(
+            spec,
+            (key, value) -> {
+              values.put(key, value);
+              return value;
+            });
+    return values;
+  }
+
+  private static ServiceSpec replace(ServiceSpec spec, BinaryOperator<String> value) {
+    ContainerSpec container = spec.task().container();
+    List<Mount> mounts = new ArrayList<>();
+    for (Mount mount : container.mounts()) {
+      mounts.add(
+          mount.withDriverOptions(
+              replace("mount " + mount.target(), mount.driverOptions(), value)));
+    }
+    TaskSpec task =
+        spec.task()
+            .withContainer(
+                container.withEnv(replace("env", container.env(), value)).withMounts(mounts));
+    TaskSpec.LogDriver log = task.logDriver();
+    if (log != null) {
+      task =
+          task.withLogDriver(
+              new TaskSpec.LogDriver(log.name(), replace("log", log.options(), value)));
+    }
+    JobPolicy job = spec.job();
+    return job == null
+        ? spec.withTask(task)
+        : spec.withTask(task).withJob(job.withParameters(replace("job", job.parameters(), value)));
+  }
+
+  private static Map<String, String> replace(
+      String field, Map<String, String> values, BinaryOperator<String> value) {
+    Map<String, String> replaced = new LinkedHashMap<>(values);
+    replaced.replaceAll((name, old) -> value.apply(field + "=" + name, old));
+    return replaced;
   }
 
   private static SpecRevision with(
-      SpecRevision revision, Map<String, String> env, @Nullable Payload login) {
+      SpecRevision revision, Map<String, String> values, @Nullable Payload login) {
     ServiceSpec spec = revision.spec();
-    if (env.equals(env(spec)) && Objects.equals(login, spec.registryLogin())) {
+    if (values.isEmpty() && login == null) {
       return revision;
     }
-    ServiceSpec changed =
-        spec.withTask(spec.task().withContainer(spec.task().container().withEnv(env)));
+    ServiceSpec changed = replace(spec, values::getOrDefault);
     return new SpecRevision(
         revision.version(), login == null ? changed : changed.withRegistryLogin(login));
+  }
+
+  private static JobStatus withoutParameters(JobStatus job) {
+    List<JobRun> runs = new ArrayList<>();
+    for (JobRun run : job.runs()) {
+      runs.add(
+          run.withParameters(replace("", run.parameters(), (key, value) -> Disclosure.HIDDEN)));
+    }
+    return job.withRuns(runs);
   }
 }

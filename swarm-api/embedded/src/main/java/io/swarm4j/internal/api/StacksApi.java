@@ -8,6 +8,7 @@ import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
+import io.swarm4j.compose.Warning;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
@@ -23,6 +24,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -38,6 +40,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Stacks}; each deployment is one transaction on the leader. */
@@ -110,15 +114,29 @@ public record StacksApi(Host engine) implements Stacks {
   }
 
   private Deployment withWarnings(Deployment done, Stack stack) {
-    List<String> warnings = new ArrayList<>();
-    stack.warnings().forEach(warning -> warnings.add(warning.toString()));
-    warnings.addAll(done.warnings());
+    List<String> ofSwarm = new ArrayList<>(done.warnings());
     stack
         .services()
-        .forEach(service -> warnings.addAll(ReferenceWarnings.of(engine.known(), service)));
-    engine.stackWarnings().put(stack.name(), List.copyOf(warnings));
+        .forEach(service -> ofSwarm.addAll(ReferenceWarnings.of(engine.known(), service)));
+    engine.stackWarnings().put(stack.name(), texts(stack, StacksApi::summary, ofSwarm));
     return new Deployment(
-        done.created(), done.updated(), done.unchanged(), done.removed(), List.copyOf(warnings));
+        done.created(),
+        done.updated(),
+        done.unchanged(),
+        done.removed(),
+        texts(stack, warning -> warning, ofSwarm));
+  }
+
+  private static List<String> texts(
+      Stack stack, UnaryOperator<Warning> form, List<String> ofSwarm) {
+    return Stream.concat(
+            stack.warnings().stream().map(form).map(Warning::toString), ofSwarm.stream())
+        .toList();
+  }
+
+  private static Warning summary(Warning warning) {
+    return new Warning(
+        warning.mark(), warning.path(), Disclosure.warningAt(warning.path(), warning.message()));
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.View;
@@ -152,7 +153,9 @@ public final class LeavingTasks {
                 (other.state() == TaskState.FAILED || other.state() == TaskState.REJECTED)
                     && other.generation() > task.generation());
     if (failed != null) {
-      return "its successor failed: " + failed.status().err() + "; another one follows";
+      return "its successor failed: "
+          + Disclosure.summary(failed.status()).err()
+          + "; another one follows";
     }
     MovePolicy policy = MovePolicy.orDefault(service.spec().labels());
     if (policy.maxMissing().count() == 0

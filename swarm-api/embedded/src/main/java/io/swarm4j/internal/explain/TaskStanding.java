@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.VolumeHomes;
 import java.time.Instant;
 import java.util.Comparator;
@@ -30,7 +31,7 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     WaitReasons waits = new WaitReasons(view, placement, now);
     Set<String> problems = new LinkedHashSet<>(); // the same may be known twice
-    problems.add(Relocation.remark(view, task));
+    problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
     problems.add(VolumeHomes.awayFromData(view, task));
     if (task.status().isStopping()) {
       problems.add(task.status().err());

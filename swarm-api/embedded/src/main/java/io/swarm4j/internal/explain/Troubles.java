@@ -9,7 +9,9 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -88,7 +90,8 @@ public final class Troubles {
     }
     proven = proven && !Tally.provenAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
-      add(failed, WaitReasons.error(failed.status()));
+      TaskStatus shown = TaskErrors.forExplanation(view, failed);
+      add(failed.withStatus(shown), WaitReasons.error(shown));
     }
     for (Task task : tasks) {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {

@@ -3,6 +3,8 @@ package io.swarm4j.internal.history;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Disclosure;
 import java.util.Map;
 
 /** Why tasks come, wait and end, as the second half of a sentence. */
@@ -37,17 +39,17 @@ public final class Causes {
 
   /** Why a task is in its state; empty if there is nothing to say. */
   static String of(Task task) {
-    Reason reason = task.status().reason();
-    String error = task.status().err();
+    TaskStatus status = Disclosure.summary(task.status());
+    Reason reason = status.reason();
+    String error = status.err();
     if (reason instanceof Reason.Stopped stopped) {
       return ENDS.getOrDefault(stopped.cause(), stopped.cause());
     } else if (reason instanceof Reason.NodeLost lost) {
       return lost.detail().isEmpty() ? "its node is lost" : lost.detail();
     } else if (reason instanceof Reason.Exited exited) {
       return exited.exitCode() == 0 ? "" : "it ended with exit code " + exited.exitCode();
-    } else if (reason instanceof Reason.Unhealthy unhealthy) {
-      return "its health check failed"
-          + (unhealthy.detail().isEmpty() ? "" : ": " + unhealthy.detail());
+    } else if (reason instanceof Reason.Unhealthy) {
+      return "its health check failed";
     } else if (reason instanceof Reason.NoSuitableNode) {
       return "there is " + error;
     } else if (reason instanceof Reason.RestartDelay) {

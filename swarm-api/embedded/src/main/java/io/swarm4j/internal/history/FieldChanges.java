@@ -5,6 +5,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.ManagerStatus;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.RecordText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,15 +15,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What differs between two states of a thing, as far as everybody may know. */
 public final class FieldChanges {
-  private static final String ENV = "task.container.env.";
-  private static final String LOGIN = "registryLogin";
-  private static final String HIDDEN = "(hidden)";
-
   private FieldChanges() {}
 
-  /** Without the values of environment variables and registry logins, which may be passwords. */
+  /** With the values that {@link Disclosure} shows. */
   static List<FieldChange> of(ServiceSpec before, ServiceSpec after) {
-    return FieldChange.between(before, after).stream()
+    return RecordText.shownChanges(before, after).stream()
         .map(field -> shown(field, before.mode(), after.mode()))
         .toList();
   }
@@ -33,16 +31,11 @@ public final class FieldChanges {
       return new FieldChange(
           "replicas", Integer.toString(was.replicas()), Integer.toString(is.replicas()));
     }
-    return isHidden(field)
-        ? new FieldChange(
-            field.path(),
-            field.before() == null ? null : HIDDEN,
-            field.after() == null ? null : HIDDEN)
-        : field;
+    return field;
   }
 
   private static boolean isHidden(FieldChange field) {
-    return field.path().startsWith(ENV) || field.path().equals(LOGIN);
+    return Disclosure.HIDDEN.equals(field.before()) || Disclosure.HIDDEN.equals(field.after());
   }
 
   static List<FieldChange> of(Node before, Node after) {
@@ -50,7 +43,7 @@ public final class FieldChanges {
     add(fields, "state", before.status().state(), after.status().state());
     add(fields, "role", before.role(), after.role());
     add(fields, "leader", leads(before.manager()), leads(after.manager()));
-    fields.addAll(FieldChange.between(before.spec(), after.spec()));
+    fields.addAll(RecordText.shownChanges(before.spec(), after.spec()));
     return fields;
   }
 

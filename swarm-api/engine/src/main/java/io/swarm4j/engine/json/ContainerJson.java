@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,7 +135,7 @@ public final class ContainerJson {
             .put("Dead", false)
             .put("Pid", running && container != null ? container.pid() : 0)
             .put("ExitCode", exit == null ? 0 : exit)
-            .put("Error", running ? "" : task.status().err())
+            .put("Error", running ? "" : TaskErrors.forInspection(view, task).err())
             .put("StartedAt", Json.time(running ? task.status().at() : task.meta().createdAt()))
             .put("FinishedAt", running ? NEVER : Json.time(task.status().at()));
     TaskHealth health = task.status().health();

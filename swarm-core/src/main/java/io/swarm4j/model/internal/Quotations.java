@@ -1,0 +1,218 @@
+package io.swarm4j.model.internal;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds where one text quotes values, in time linear in the length of both.
+ *
+ * <p>Only letters and digits are compared, so that escapes, quotes and the zero bytes of UTF-16
+ * make no difference. A quotation is any {@value #PART} of them in a row that a value also has, or
+ * a whole value of at least {@value #SHORTEST} characters between word boundaries.
+ */
+final class Quotations {
+
+  private static final int PART = 6;
+  private static final int SHORTEST = 3;
+  private static final int BITS = 10;
+  private static final long WINDOW = (1L << (PART * BITS)) - 1;
+  private static final Pattern ESCAPE =
+      Pattern.compile("\\\\{1,4}(x\\p{XDigit}{2}|u\\p{XDigit}{4})|%00");
+
+  /** What ends a quotation at the latest. */
+  private static final String DELIMITERS = " \t\r\n\"'`";
+
+  /** What a sentence puts around a quotation. */
+  private static final String PUNCTUATION = ".,:;()[]";
+
+  private final String text;
+  private final Letters letters;
+  private final Map<Long, List<Integer>> windows = new HashMap<>();
+
+  /** Spares most windows of a large value the look-up. */
+  private final BitSet filter = new BitSet();
+
+  /** For each character of the text the name of the value that it quotes. */
+  private final @Nullable String[] names;
+
+  private boolean empty = true;
+
+  /** The letters and digits of a text, and where each stands in it. */
+  private record Letters(String chars, List<Integer> places) {
+
+    static Letters of(String text, boolean withPlaces) {
+      StringBuilder chars = new StringBuilder();
+      List<Integer> places = new ArrayList<>();
+      Matcher escape = ESCAPE.matcher(text);
+      int at = 0;
+      while (at < text.length()) {
+        char each = text.charAt(at);
+        if ((each == '\\' || each == '%') && escape.region(at, text.length()).lookingAt()) {
+          at = escape.end();
+          continue;
+        }
+        if (Character.isLetterOrDigit(each)) {
+          chars.append(Character.toLowerCase(each));
+          if (withPlaces) {
+            places.add(at);
+          }
+        }
+        at++;
+      }
+      return new Letters(chars.toString(), places);
+    }
+  }
+
+  Quotations(String text) {
+    this.text = text;
+    this.letters = Letters.of(text, true);
+    this.names = new String[text.length()];
+    long window = 0;
+    for (int i = 0; i < letters.chars().length(); i++) {
+      window = shift(window, letters.chars().charAt(i));
+      if (i >= PART - 1) {
+        windows.computeIfAbsent(window, first -> new ArrayList<>()).add(i - PART + 1);
+        filter.set(bucket(window));
+      }
+    }
+  }
+
+  private static long shift(long window, char next) {
+    return (window << BITS | (next & ((1 << BITS) - 1))) & WINDOW;
+  }
+
+  private static int bucket(long window) {
+    return (int) ((window * 0x9E3779B97F4A7C15L) >>> 48);
+  }
+
+  /** Marks where the text quotes a value. */
+  void find(String name, String value) {
+    String chars = Letters.of(value, false).chars();
+    if (chars.length() < PART) {
+      findWhole(name, value.strip(), chars);
+      return;
+    }
+    long window = 0;
+    for (int i = 0; i < chars.length(); i++) {
+      window = shift(window, chars.charAt(i));
+      List<Integer> starts =
+          i >= PART - 1 && filter.get(bucket(window)) ? windows.remove(window) : null;
+      if (starts != null) {
+        starts.forEach(start -> mark(name, place(start), place(start + PART - 1) + 1));
+      }
+    }
+  }
+
+  private void findWhole(String name, String value, String chars) {
+    if (chars.length() >= SHORTEST) {
+      String all = letters.chars();
+      for (int at = all.indexOf(chars); at >= 0; at = all.indexOf(chars, at + 1)) {
+        markWord(name, place(at), place(at + chars.length() - 1) + 1);
+      }
+    }
+    if (value.length() >= SHORTEST) {
+      for (int at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + value.length())) {
+        markWord(name, at, at + value.length());
+      }
+    }
+  }
+
+  private int place(int letter) {
+    return letters.places().get(letter);
+  }
+
+  private void markWord(String name, int from, int to) {
+    if (!isLetter(from - 1) && !isLetter(to)) {
+      mark(name, from, to);
+    }
+  }
+
+  private boolean isLetter(int at) {
+    return at >= 0 && at < text.length() && Character.isLetterOrDigit(text.charAt(at));
+  }
+
+  private void mark(String name, int from, int to) {
+    empty = false;
+    for (int i = from; i < to; i++) {
+      if (names[i] == null) {
+        names[i] = name;
+      }
+    }
+  }
+
+  boolean isEmpty() {
+    return empty;
+  }
+
+  /**
+   * The text with the name of the value in place of each quotation, which is widened to whole
+   * words, because the rest of a word is likely a part of the value as well.
+   *
+   * @param harmless characters that are no quotation, unless it has other letters too
+   */
+  String replace(BitSet harmless) {
+    StringBuilder result = new StringBuilder();
+    int done = 0;
+    int from = 0;
+    while (from < text.length()) {
+      String name = names[from];
+      if (name == null) {
+        from++;
+        continue;
+      }
+      int to = from;
+      int first = -1;
+      int last = -1;
+      for (; to < text.length() && names[to] != null; to++) {
+        if (!harmless.get(to) && !isAround(to)) {
+          first = first < 0 ? to : first;
+          last = to;
+        }
+      }
+      if (first >= 0) {
+        int start = wordStart(first, done);
+        int end = wordEnd(last + 1);
+        result.append(text, done, start).append("(hidden: ").append(names[first]).append(')');
+        done = end;
+      }
+      from = Math.max(to, done);
+    }
+    return result.append(text, done, text.length()).toString();
+  }
+
+  private boolean isAround(int at) {
+    return isDelimiter(at) || PUNCTUATION.indexOf(text.charAt(at)) >= 0;
+  }
+
+  private boolean isDelimiter(int at) {
+    return DELIMITERS.indexOf(text.charAt(at)) >= 0;
+  }
+
+  private int wordStart(int from, int limit) {
+    int start = from;
+    while (start > limit && !isDelimiter(start - 1)) {
+      start--;
+    }
+    while (start < from && isAround(start)) {
+      start++;
+    }
+    return start;
+  }
+
+  private int wordEnd(int to) {
+    int end = to;
+    while (end < text.length() && !isDelimiter(end)) {
+      end++;
+    }
+    while (end > to && isAround(end - 1)) {
+      end--;
+    }
+    return end;
+  }
+}

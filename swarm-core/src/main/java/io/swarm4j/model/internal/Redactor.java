@@ -1,0 +1,156 @@
+package io.swarm4j.model.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskStatus;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces hidden values, and parts of them, by their names in text that others wrote, such as the
+ * error of a runtime. {@link Quotations} says what counts as a part. Not thread-safe.
+ */
+public final class Redactor {
+
+  private static final Pattern REPLACED = Pattern.compile("\\(hidden(: [^()]*)?\\)");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{[^{}]*}}");
+  private static final Pattern PROGRAM = Pattern.compile("[^\\s=:@]+");
+
+  private final List<Map.Entry<String, String>> values = new ArrayList<>();
+  private final List<String> shown = new ArrayList<>();
+
+  /** For explanations: knows all hidden values of a spec. */
+  public static Redactor of(ServiceSpec spec) {
+    Redactor redactor = new Redactor();
+    redactor.collect("", spec, false, Disclosure::shows);
+    return redactor;
+  }
+
+  /** For the error of a task, which may also name its program and its paths. */
+  public static Redactor ofTaskErrors(ServiceSpec spec) {
+    Redactor redactor = new Redactor();
+    redactor.collect("", spec, false, Disclosure::quotes);
+    ContainerSpec container = spec.task().container();
+    List<String> words = container.command().isEmpty() ? container.args() : container.command();
+    if (!words.isEmpty() && PROGRAM.matcher(words.get(0)).matches()) {
+      redactor.shown.add(words.get(0));
+    }
+    return redactor;
+  }
+
+  private void collect(
+      String path, @Nullable Object value, boolean isShown, Predicate<RecordComponent> shows) {
+    if (value == null || RecordText.isPlain(value)) {
+      return;
+    }
+    if (value instanceof Payload login) {
+      hide(path, login);
+      hideDecoded(path, login);
+    } else if (value instanceof Record nested) {
+      for (RecordComponent field : RecordText.fields(nested)) {
+        String below = RecordText.below(path, field.getName());
+        collect(below, RecordText.get(nested, field), shows.test(field), shows);
+      }
+    } else if (value instanceof Map<?, ?> map) {
+      map.forEach(
+          (key, each) -> {
+            shown.add(key.toString());
+            collect(RecordText.below(path, key), each, isShown, shows);
+          });
+    } else if (value instanceof Collection<?> collection) {
+      collection.forEach(each -> collect(path, each, isShown, shows));
+    } else if (isShown) {
+      shown.add(value.toString());
+    } else {
+      // A placeholder names a value; what it stands for is hidden under its own name.
+      for (String literal : PLACEHOLDER.split(value.toString(), -1)) {
+        hide(path, literal);
+      }
+    }
+  }
+
+  /** The docker CLI sends a login in base 64, and a registry would quote what is in it. */
+  private void hideDecoded(String name, Payload login) {
+    String text = new String(login.bytes(), UTF_8).replace('-', '+').replace('_', '/');
+    try {
+      hide(name, new String(Base64.getDecoder().decode(text), UTF_8));
+    } catch (IllegalArgumentException notEncoded) {
+      // It is hidden as it stands.
+    }
+  }
+
+  /** Adds the content of a secret or config. */
+  public Redactor hide(String name, Payload content) {
+    return hide(name, new String(content.bytes(), UTF_8));
+  }
+
+  /** Adds a value. */
+  public Redactor hide(String name, String value) {
+    values.add(Map.entry(name, value));
+    return this;
+  }
+
+  /** Adds the values of a task's variables. */
+  public Redactor hideVariables(Map<String, String> variables) {
+    variables.forEach(
+        (name, value) -> {
+          shown.add(name);
+          hide("task.container.env." + name, value);
+        });
+    return this;
+  }
+
+  /** The same status without hidden values in its error and its reason. */
+  public TaskStatus redact(TaskStatus status) {
+    return withTexts(status, this::redact);
+  }
+
+  /** The same text with {@code (hidden: NAME)} for each value or part of one. */
+  public String redact(String original) {
+    String text = Disclosure.withoutCredentials(original);
+    Quotations quotations = new Quotations(text);
+    values.forEach(value -> quotations.find(value.getKey(), value.getValue()));
+    if (quotations.isEmpty()) {
+      return text;
+    }
+    BitSet harmless = new BitSet();
+    Disclosure.knownCauses(text).forEach(cause -> harmless.set(cause.start(), cause.end()));
+    REPLACED.matcher(text).results().forEach(name -> harmless.set(name.start(), name.end()));
+    for (String value : shown) {
+      for (int at = value.isEmpty() ? -1 : text.indexOf(value);
+          at >= 0;
+          at = text.indexOf(value, at + value.length())) {
+        harmless.set(at, at + value.length());
+      }
+    }
+    return quotations.replace(harmless);
+  }
+
+  /** A status in which each free text is changed. */
+  static TaskStatus withTexts(TaskStatus status, UnaryOperator<String> change) {
+    Reason reason = status.reason();
+    if (reason instanceof Reason.StartFailed failed) {
+      reason = new Reason.StartFailed(change.apply(failed.detail()));
+    } else if (reason instanceof Reason.Image image) {
+      reason = new Reason.Image(image.image(), change.apply(image.detail()));
+    } else if (reason instanceof Reason.Unhealthy unhealthy) {
+      reason = new Reason.Unhealthy(unhealthy.failures(), change.apply(unhealthy.detail()));
+    } else if (reason instanceof Reason.Stopped stopped) {
+      reason = new Reason.Stopped(change.apply(stopped.cause()));
+    }
+    return status.because(reason, change.apply(status.err()));
+  }
+}

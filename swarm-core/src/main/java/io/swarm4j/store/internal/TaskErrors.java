@@ -1,0 +1,75 @@
+package io.swarm4j.store.internal;
+
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.SecretReference;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
+import io.swarm4j.model.internal.Redactor;
+import io.swarm4j.store.State;
+import io.swarm4j.store.VersionedNames;
+import java.util.function.Function;
+
+/**
+ * The status of a task as it may be shown. Agents redact what they report; those of version 0.2.0
+ * did not, so the text is redacted again with the values that the state has. If a secret of the
+ * task is no longer among them, only the {@linkplain Disclosure#summary summary} is left.
+ */
+public final class TaskErrors {
+
+  private TaskErrors() {}
+
+  /** For clients that can read the task's spec. */
+  public static TaskStatus forInspection(State state, Task task) {
+    return redacted(state, task, Redactor::ofTaskErrors);
+  }
+
+  /** For explanations: one line, without hidden values of the spec and without output of checks. */
+  public static TaskStatus forExplanation(State state, Task task) {
+    TaskStatus status = Disclosure.withoutCheckOutput(redacted(state, task, Redactor::of));
+    String line = Printable.line(status.err());
+    return line.equals(status.err()) ? status : status.withErr(line);
+  }
+
+  private static TaskStatus redacted(
+      State state, Task task, Function<ServiceSpec, Redactor> ofSpec) {
+    TaskStatus status = task.status();
+    if (!Disclosure.hasRuntimeText(status)) {
+      return status;
+    }
+    Service service = state.service(task.serviceId());
+    ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
+    if (service == null || spec == null) {
+      return Disclosure.summary(status);
+    }
+    Redactor redactor = ofSpec.apply(spec);
+    for (SecretReference reference : spec.task().container().secrets()) {
+      VersionedPayload secret = VersionedNames.payload(state, reference);
+      if (secret == null || !wasGiven(secret, task)) {
+        return Disclosure.summary(status);
+      }
+      redactor.hide("secret " + secret.which().name(), secret.data());
+    }
+    JobStatus job = service.job();
+    JobRun run = job == null ? null : job.run(task.iteration());
+    if (run != null) {
+      redactor.hideVariables(run.parameters());
+    }
+    return redactor.redact(status);
+  }
+
+  /** Whether the task had this content, and not an earlier one under the same name. */
+  private static boolean wasGiven(VersionedPayload secret, Task task) {
+    TaskStatus.ContainerStatus container = task.status().container();
+    boolean inPlace = container != null && container.payloads().contains(secret.which());
+    return !secret
+        .meta()
+        .createdAt()
+        .isAfter(inPlace ? task.meta().updatedAt() : task.meta().createdAt());
+  }
+}

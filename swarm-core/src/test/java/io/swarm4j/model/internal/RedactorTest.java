@@ -1,0 +1,102 @@
+package io.swarm4j.model.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SwarmException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class RedactorTest {
+
+  static Stream<Arguments> quotations() {
+    return Stream.of(
+        Arguments.of("swordfish", "bad value \"swordfish\".", "bad value \"*\"."),
+        Arguments.of("swordfish\n", "SWORDFISH: refused", "*: refused"),
+        Arguments.of("db://ann:hunter2@db", "password hunter2 is wrong", "password * is wrong"),
+        Arguments.of("a-very-long-password", "got 'a-very-lo...'", "got '*...'"),
+        Arguments.of("two small words", "bad: two small words!", "bad: *"),
+        Arguments.of("p\0i\0n\0k\0", "value \"p\0i\0n\0k\0\"", "value \"*\""),
+        Arguments.of(
+            "p\0i\0n\0k\0", "nul byte in \"p\\x00i\\x00n\\x00k\\x00\"", "nul byte in \"*\""),
+        Arguments.of("p\0i\0n\0k\0", "in p\\u0000i\\u0000n\\u0000k\\u0000 now", "in * now"),
+        Arguments.of("$%&!?", "bad value $%&!? here", "bad value * here"),
+        Arguments.of("пароль123", "bad пароль123", "bad *"),
+        Arguments.of("1234", "pin 1234, port 51234", "pin *, port 51234"),
+        Arguments.of("1", "exit status 1", "exit status 1"),
+        Arguments.of(
+            "echo no such file or directory",
+            "x: no such file or directory",
+            "x: no such file or directory"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("quotations")
+  void aValueIsFoundHoweverItIsQuoted(String value, String text, String expected) {
+    Redactor redactor = new Redactor().hide("secret pw", value);
+
+    String redacted = redactor.redact(text);
+
+    assertThat(redacted).isEqualTo(expected.replace("*", "(hidden: secret pw)"));
+    assertThat(redactor.redact(redacted)).isEqualTo(redacted);
+  }
+
+  private static ServiceSpec spec(ContainerSpec container) {
+    ServiceSpec spec = ServiceSpec.of("web", container.image());
+    return spec.withTask(spec.task().withContainer(container));
+  }
+
+  @Test
+  void theErrorOfATaskNamesItsProgramAndPathsButAnExplanationDoesNot() {
+    ServiceSpec spec =
+        spec(
+            ContainerSpec.of("postgres")
+                .withCommand(List.of("/bin/migrate", "--password=swordfish"))
+                .withEnv(Map.of("HOST", "postgres"))
+                .withMounts(List.of(Mount.bind("/srv/tables", "/data"))));
+    String error = "postgres: /bin/migrate --password=swordfish needs /srv/tables at /data";
+
+    assertThat(Redactor.ofTaskErrors(spec).redact(error))
+        .isEqualTo(
+            "postgres: /bin/migrate (hidden: task.container.command) needs /srv/tables at /data");
+    assertThat(Redactor.of(spec).redact(error))
+        .isEqualTo(
+            "postgres: (hidden: task.container.command) (hidden: task.container.command) needs"
+                + " (hidden: task.container.mounts.source) at /data");
+  }
+
+  @Test
+  void aCommandLineInPlaceOfAProgramIsHidden() {
+    ServiceSpec spec = spec(ContainerSpec.of("db").withArgs(List.of("mysql -pswordfish")));
+
+    assertThat(Redactor.ofTaskErrors(spec).redact("no such command: mysql -pswordfish"))
+        .isEqualTo("no such command: (hidden: task.container.args)");
+  }
+
+  @Test
+  void noExceptionAndNoFaultHasATokenOrKey() {
+    String secret = "2b8k1x0q7w5e3r9t6y4u8i2op";
+    for (String credential :
+        List.of(
+            "SWMTKN-1-" + "a".repeat(50) + "-" + secret,
+            "WMTKN-1-" + "a".repeat(50) + "-" + secret,
+            "SWMKEY-1-ab+/" + secret,
+            "-----BEGIN EC PRIVATE KEY-----\nMHcC\n" + secret + "\n-----END EC PRIVATE KEY-----")) {
+      assertThat(new SwarmException("'" + credential + "' is no address").getMessage())
+          .doesNotContain(secret)
+          .contains("(hidden)")
+          .endsWith("' is no address");
+      assertThat(
+              Check.of("Node").that(false, "address", credential, "a host").faults().get(0).value())
+          .doesNotContain(secret);
+    }
+  }
+}
