@@ -1,6 +1,8 @@
 package io.swarm4j.server;
 
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
 import java.io.PrintWriter;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
@@ -33,12 +35,16 @@ public final class CommandLineRunner {
   private static int misused(ParameterException wrong, String[] args) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println(wrong.getMessage());
+    err.println(shown(String.valueOf(wrong.getMessage())));
     if (!(wrong instanceof SettingsException)) {
       UnmatchedArgumentException.printSuggestions(wrong, err);
       err.println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the options.");
     }
     return CommandLine.ExitCode.USAGE;
+  }
+
+  private static String shown(String message) {
+    return Printable.lines(Disclosure.withoutCredentials(message));
   }
 
   /**
@@ -50,7 +56,7 @@ public final class CommandLineRunner {
     if (!(failure instanceof SwarmException || failure instanceof PicocliException)) {
       throw failure;
     }
-    command.getErr().println(failure.getMessage());
+    command.getErr().println(shown(String.valueOf(failure.getMessage())));
     return CommandLine.ExitCode.SOFTWARE;
   }
 }

@@ -27,6 +27,7 @@ public final class Main implements Runnable {
   private Main() {}
 
   public static void main(String[] args) {
+    System.setErr(LogOutput.to(System.err));
     System.exit(run(args));
   }
 

@@ -9,6 +9,7 @@ import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.node.SwarmNode;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -103,6 +104,6 @@ final class NodeSocket {
     if (!answer.startsWith("HTTP/1.1 200")) {
       throw new SwarmException("the node refuses: " + Json.errorText(text));
     }
-    return text;
+    return Printable.lines(text);
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.server;
 
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
@@ -172,12 +173,12 @@ final class Settings implements IParameterPreprocessor {
       OptionSpec option = known.get(name);
       Integer earlier = seen.putIfAbsent(name, i + 1);
       if (equals < 0) {
-        faults.add(place + ": expected NAME = VALUE, but found '" + line + "'");
+        faults.add(place + ": expected NAME = VALUE, but found '" + withoutKeys(line) + "'");
       } else if (option == null) {
         faults.add(
             place
                 + ": unknown setting '"
-                + name
+                + withoutKeys(name)
                 + "'; there are "
                 + String.join(", ", known.keySet()));
       } else if (earlier != null) {
@@ -191,6 +192,11 @@ final class Settings implements IParameterPreprocessor {
         }
       }
     }
+  }
+
+  /** A line that is no setting may be the rest of a token that an editor has wrapped. */
+  private static String withoutKeys(String text) {
+    return text.replaceAll("[0-9A-Za-z+/]{16,}", Disclosure.HIDDEN);
   }
 
   /** What stands after the equals sign, without comment and quotes. */

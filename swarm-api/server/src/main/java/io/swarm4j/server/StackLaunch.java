@@ -7,6 +7,7 @@ import io.swarm4j.Swarm;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.internal.Printable;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,18 +29,18 @@ public record StackLaunch(
 
   /** Deploys it, and tells in a sentence for each service what has become of it. */
   public StackConvergence deploy(Stack stack) {
-    stack.warnings().forEach(warning -> out.println("warning: " + warning));
+    stack.warnings().forEach(warning -> print("warning: " + warning));
     long start = System.nanoTime();
     Stacks.Deployment done = swarm.stacks().deploy(stack);
     done.created().forEach(name -> out.println("created " + name));
     done.warnings().stream()
         .skip(stack.warnings().size())
-        .forEach(warning -> out.println("warning: " + warning));
+        .forEach(warning -> print("warning: " + warning));
     StackConvergence outcome = swarm.stacks().await(stack.name(), limit);
     outcome
         .toString()
         .lines()
-        .forEach(line -> out.println(wording.apply(line).replace(stack.name() + "_", "")));
+        .forEach(line -> print(wording.apply(line).replace(stack.name() + "_", "")));
     if (outcome.isConverged()) {
       out.printf(
           Locale.ROOT, "all services run, %d ms later%n", (System.nanoTime() - start) / 1_000_000);
@@ -76,6 +77,10 @@ public record StackLaunch(
         }
       }
     }
-    problems.forEach(problem -> out.println("note: " + problem));
+    problems.forEach(problem -> print("note: " + problem));
+  }
+
+  private void print(String line) {
+    out.println(Printable.line(line));
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,7 +25,7 @@ final class Accounts {
     for (Service service : swarm.services().list()) {
       lines.add(swarm.services().explain(service, view).toString());
     }
-    return String.join("\n", lines);
+    return text(lines);
   }
 
   /**
@@ -55,7 +56,12 @@ final class Accounts {
     if (lines.isEmpty()) {
       throw NotFoundException.of("node, service or task", name);
     }
-    return String.join("\n", lines);
+    return text(lines);
+  }
+
+  /** A line break in a label or an error must not look like the line of another service. */
+  private static String text(List<String> lines) {
+    return String.join("\n", lines.stream().map(Printable::line).toList());
   }
 
   private static boolean isMeant(String id, String name) {

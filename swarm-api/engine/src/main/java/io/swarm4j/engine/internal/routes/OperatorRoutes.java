@@ -12,6 +12,7 @@ import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.internal.Printable;
 import io.swarm4j.store.View;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ public final class OperatorRoutes {
   }
 
   private static String verdict(List<String> found) {
-    return found.isEmpty() ? "ok" : String.join("\n", found);
+    return found.isEmpty() ? "ok" : String.join("\n", found.stream().map(Printable::line).toList());
   }
 
   private Response backup(Call call) {

@@ -1,0 +1,57 @@
+package io.swarm4j.server;
+
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Printable;
+import java.io.ByteArrayOutputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
+
+/**
+ * The program's log, which libraries write to as well: passes on each line without tokens and keys,
+ * and with control characters as text. Its {@link PrintStream} makes it thread-safe.
+ */
+final class LogOutput extends OutputStream {
+
+  private final PrintStream target;
+  private final Charset charset = Charset.defaultCharset(); // as others write to System.err
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+  private LogOutput(PrintStream target) {
+    this.target = target;
+  }
+
+  static PrintStream to(PrintStream target) {
+    LogOutput output = new LogOutput(target);
+    return new PrintStream(output, false, output.charset);
+  }
+
+  @Override
+  public void write(int next) {
+    if (next == '\n') {
+      target.println(take());
+    } else {
+      line.write(next);
+    }
+  }
+
+  @Override
+  public void write(byte[] bytes, int from, int count) {
+    for (int i = from; i < from + count; i++) {
+      write(bytes[i]);
+    }
+  }
+
+  @Override
+  public void flush() {
+    target.print(take());
+    target.flush();
+  }
+
+  private String take() {
+    String text = line.toString(charset);
+    line.reset();
+    String withoutEnd = text.endsWith("\r") ? text.substring(0, text.length() - 1) : text;
+    return Printable.lines(Disclosure.withoutCredentials(withoutEnd));
+  }
+}
