@@ -45,7 +45,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Stacks}; each deployment is one transaction on the leader. */
-public record StacksApi(Host engine) implements Stacks {
+public record StacksApi(Host host) implements Stacks {
   private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(1);
 
   @Override
@@ -71,8 +71,8 @@ public record StacksApi(Host engine) implements Stacks {
         .filter(Names::isDnsLabel)
         .forEach(name -> together.add(ServiceSpec.of(name, "refused")));
     try {
-      engine.join(
-          engine.submit(
+      host.join(
+          host.submit(
               tx -> {
                 deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
                 throw refused; // nothing is to be stored
@@ -90,26 +90,20 @@ public record StacksApi(Host engine) implements Stacks {
   private StackDeployment deployment(
       Transaction tx, Stack stack, List<ServiceSpec> together, ImagePins pins) {
     return new StackDeployment(
-        tx,
-        engine.ids(),
-        engine.admission(tx, together),
-        engine.network().surroundings(tx),
-        stack,
-        pins);
+        tx, host.ids(), host.admission(tx, together), host.network().surroundings(tx), stack, pins);
   }
 
   @Override
   public Deployment deploy(Stack stack, Leftovers leftovers) {
-    return engine.join(deployAsync(stack, leftovers));
+    return host.join(deployAsync(stack, leftovers));
   }
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
     return ImagePins.ask(
-            engine.registry(),
+            host.registry(),
             stack.services(),
-            pins ->
-                engine.submit(tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
+            pins -> host.submit(tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
         .thenApply(done -> withWarnings(done, stack));
   }
 
@@ -117,8 +111,8 @@ public record StacksApi(Host engine) implements Stacks {
     List<String> ofSwarm = new ArrayList<>(done.warnings());
     stack
         .services()
-        .forEach(service -> ofSwarm.addAll(ReferenceWarnings.of(engine.known(), service)));
-    engine.stackWarnings().put(stack.name(), texts(stack, StacksApi::summary, ofSwarm));
+        .forEach(service -> ofSwarm.addAll(ReferenceWarnings.of(host.known(), service)));
+    host.stackWarnings().put(stack.name(), texts(stack, StacksApi::summary, ofSwarm));
     return new Deployment(
         done.created(),
         done.updated(),
@@ -141,17 +135,15 @@ public record StacksApi(Host engine) implements Stacks {
 
   @Override
   public void remove(String name) {
-    engine.waiting().join(removeAsync(name), REMOVAL_LIMIT.multipliedBy(2));
+    host.waiting().join(removeAsync(name), REMOVAL_LIMIT.multipliedBy(2));
   }
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String name) {
-    return engine
-        .submit(tx -> StackRemoval.begin(tx, name))
+    return host.submit(tx -> StackRemoval.begin(tx, name))
         .thenCompose(
             removal ->
-                engine
-                    .watches()
+                host.watches()
                     .awaitAsync(
                         view ->
                             removal.services().stream()
@@ -170,8 +162,8 @@ public record StacksApi(Host engine) implements Stacks {
               + Sentences.span(REMOVAL_LIMIT)
               + "; remove the stack again to continue");
     }
-    engine.stackWarnings().remove(removal.stack());
-    return engine.submit(removal::finish);
+    host.stackWarnings().remove(removal.stack());
+    return host.submit(removal::finish);
   }
 
   /** Whether tasks are still to end; those of a lost node end when it comes back. */
@@ -183,7 +175,7 @@ public record StacksApi(Host engine) implements Stacks {
 
   @Override
   public Map<String, Integer> list() {
-    return stacks(engine.view());
+    return stacks(host.view());
   }
 
   private static Map<String, Integer> stacks(View view) {
@@ -199,15 +191,15 @@ public record StacksApi(Host engine) implements Stacks {
 
   @Override
   public Map<String, List<String>> warnings() {
-    Map<String, List<String>> warnings = new TreeMap<>(engine.stackWarnings());
-    warnings.keySet().retainAll(stacks(engine.known()).keySet());
+    Map<String, List<String>> warnings = new TreeMap<>(host.stackWarnings());
+    warnings.keySet().retainAll(stacks(host.known()).keySet());
     warnings.values().removeIf(List::isEmpty);
     return warnings;
   }
 
   @Override
   public List<Service> services(String name) {
-    return engine.view().services().stream()
+    return host.view().services().stream()
         .filter(service -> !service.isRemoved())
         .filter(service -> StackRemoval.owns(name, service))
         .sorted(Comparator.comparing(Service::name))
@@ -219,26 +211,26 @@ public record StacksApi(Host engine) implements Stacks {
     return services(name).stream()
         .flatMap(
             service ->
-                new ServicesApi(engine, engine.options().registry(), false)
+                new ServicesApi(host, host.options().registry(), false)
                     .tasks(service.id().toString()).stream())
         .toList();
   }
 
   @Override
   public StackConvergence await(String name, Duration timeout) {
-    return engine.waiting().join(awaitAsync(name, timeout), timeout.plusSeconds(10));
+    return host.waiting().join(awaitAsync(name, timeout), timeout.plusSeconds(10));
   }
 
   @Override
   public CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout) {
-    engine.watches().requireOpen();
+    host.watches().requireOpen();
     List<Service> services = services(name);
     if (services.isEmpty()) {
       throw NotFoundException.of("stack", name);
     }
     List<ServiceId> ids = services.stream().map(Service::id).toList();
-    return engine.forUsers(
-        OutcomeWait.begin(engine, ids, timeout, Tally.MOMENT)
+    return host.forUsers(
+        OutcomeWait.begin(host, ids, timeout, Tally.MOMENT)
             .thenApply(outcomes -> named(services, outcomes)));
   }
 
@@ -252,12 +244,12 @@ public record StacksApi(Host engine) implements Stacks {
 
   @Override
   public Logs logs(String name, LogQuery query) {
-    return engine.taskAccess().logs(source(name), query);
+    return host.taskAccess().logs(source(name), query);
   }
 
   @Override
   public AutoCloseable logs(String name, LogQuery query, LogReceiver receiver) {
-    return engine.taskAccess().logs(source(name), query, receiver);
+    return host.taskAccess().logs(source(name), query, receiver);
   }
 
   private LogSource source(String name) {
