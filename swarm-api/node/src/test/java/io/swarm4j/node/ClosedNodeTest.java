@@ -11,8 +11,10 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +31,7 @@ class ClosedNodeTest {
   @TempDir Path root;
   private TestNodes nodes;
   private final AtomicInteger alive = new AtomicInteger();
+  private final Semaphore answer = new Semaphore(0);
   private final JvmImages images =
       JvmImages.builder()
           .image(
@@ -41,6 +44,7 @@ class ClosedNodeTest {
                   alive.decrementAndGet();
                 }
               })
+          .image("stuck", task -> answer.acquireUninterruptibly())
           .build();
 
   @BeforeEach
@@ -50,6 +54,7 @@ class ClosedNodeTest {
 
   @AfterEach
   void tearDown() {
+    answer.release(10);
     nodes.close();
   }
 
@@ -95,6 +100,27 @@ class ClosedNodeTest {
 
     manager.swarm().services().awaitConverged("billing", LIMIT);
     assertThat(alive).hasValue(1);
+  }
+
+  @Test
+  void aTaskWhoseThreadLivesIsNotReportedAsEnded() {
+    SwarmNode manager = start("a");
+    manager.init();
+    SwarmNode worker = join(manager, "b", NodeRole.WORKER);
+    Swarm swarm = manager.swarm();
+    swarm
+        .services()
+        .create(
+            ServiceSpec.of("stuck", "stuck")
+                .withConstraint("node.hostname==b")
+                .withStopGrace(Duration.ofMillis(10))
+                .withDisconnect(new DisconnectPolicy.Fence(Duration.ofMinutes(10))));
+    swarm.services().awaitConverged("stuck", LIMIT);
+    Task stuck = swarm.services().tasks("stuck").get(0);
+
+    worker.close();
+
+    assertThat(swarm.view().task(stuck.id()).state().isTerminal()).isFalse();
   }
 
   @Test
