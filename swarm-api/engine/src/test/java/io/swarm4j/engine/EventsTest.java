@@ -135,9 +135,9 @@ class EventsTest {
 
   @Test
   @Timeout(120)
-  void afterAGapStreamsAreCutOffAndNewOnesWatchesAndWaitsGoOn() throws Exception {
+  void aListenerThatFallsBehindHoldsUpNoStreamAndContinuesAfterTheGap() throws Exception {
     Swarm swarm = fixture.swarm;
-    BufferedReader before = listen("{\"type\":{\"service\":true}}");
+    BufferedReader stream = listen("{\"type\":{\"service\":true}}");
     CompletableFuture<Void> letGo = new CompletableFuture<>();
     CompletableFuture<SwarmEvent> heard = new CompletableFuture<>();
     swarm.watch(
@@ -155,15 +155,15 @@ class EventsTest {
       swarm.configs().remove("c");
     }
 
-    letGo.complete(null);
-
-    assertThat(before.lines()).noneMatch(line -> line.startsWith("{"));
-    swarm.awaitAsync(view -> false, Duration.ZERO).toCompletableFuture().join(); // all are told
-    BufferedReader after = listen("{\"type\":{\"service\":true}}");
     swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
-    assertThat(next(after).at("/Actor/Attributes/name").asText()).isEqualTo("web");
-    assertThat(heard).succeedsWithin(Duration.ofSeconds(30));
+
+    assertThat(next(stream).at("/Actor/Attributes/name").asText()).isEqualTo("web");
     assertThat(waited).succeedsWithin(Duration.ofSeconds(30)).isEqualTo(true);
+    letGo.complete(null);
+    for (int i = 0; !heard.isDone(); i++) { // until the listener has found the gap
+      swarm.services().create(ServiceSpec.of("later-" + i, "app").withReplicas(0));
+    }
+    assertThat(heard).isCompleted();
   }
 
   @Test

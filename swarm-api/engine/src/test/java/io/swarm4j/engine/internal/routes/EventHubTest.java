@@ -1,0 +1,43 @@
+package io.swarm4j.engine.internal.routes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Sink;
+import io.swarm4j.model.ServiceSpec;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class EventHubTest {
+
+  /** A client that keeps up, and notes the names of the methods that are called. */
+  private static Sink noting(BlockingQueue<String> calls) {
+    return (Sink)
+        Proxy.newProxyInstance(
+            Sink.class.getClassLoader(),
+            new Class<?>[] {Sink.class},
+            (proxy, method, args) -> calls.add(method.getName()));
+  }
+
+  @Test
+  void afterAGapStreamsAreCutOffAndNewOnesHear() throws Exception {
+    BlockingQueue<String> before = new LinkedBlockingQueue<>();
+    BlockingQueue<String> after = new LinkedBlockingQueue<>();
+    try (Swarm swarm = Swarm.builder().network(false).start();
+        EventHub hub = new EventHub(swarm)) {
+      hub.listen(event -> true, null, noting(before));
+
+      hub.lost(swarm.view().revision());
+
+      assertThat(before).contains("abort");
+      hub.listen(event -> true, null, noting(after));
+      after.remove("whenEnded");
+      swarm.services().create(ServiceSpec.of("web", "app").withReplicas(0));
+      assertThat(after.take()).isEqualTo("write");
+    }
+  }
+}
