@@ -193,7 +193,9 @@ class SampleAppsTest {
 
   @Test
   void theSlowAppIsEndedWhenItsTimeOfGraceIsOver() {
-    run("slow", "swarm4j/slowstop", spec -> spec.withStopGracePeriod(Duration.ofMillis(50)));
+    ServiceSpec slow = ServiceSpec.of("slow", "swarm4j/slowstop"); // it listens on no port
+    ContainerSpec hurried = slow.task().container().withStopGracePeriod(Duration.ofMillis(50));
+    swarm.services().create(slow.withTask(slow.task().withContainer(hurried)));
     await("slow");
     TaskId id = swarm.services().tasks("slow").get(0).id();
 
