@@ -88,21 +88,25 @@ class TcpTest {
 
   @Test
   void aLeaderThatEndsIsReplacedWithoutAnElectionTimeout() throws Exception {
-    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofMillis(50)));
+    // The leader needs heartbeats: an appender of Ratis that misses a signal sleeps until the next.
+    group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
     found("a");
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
     for (String id : List.of("b", "c")) {
       group.start(at(freeAddress(), id));
       add(id);
     }
     group.get("a").writeAndAwait("before");
-    group.awaitOnAll("before"); // without waiting for a heartbeat
+    group.awaitOnAll("before");
     for (TestManager manager : group.all()) {
       manager.log.barrier().toCompletableFuture().get();
     }
 
     group.stop("a");
 
-    assertThat(group.awaitLeader().has("before")).isTrue();
+    TestManager follower = group.get("b");
+    follower.await("a successor", copy -> !copy.log.leader().orElse("a").equals("a"));
+    assertThat(follower.log.leader()).get().isIn("b", "c");
   }
 
   @Test

@@ -31,11 +31,14 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * Ratis servers on loopback without any workaround but {@link HostGuard}. Only member a stands for
- * election, and no later timeout or heartbeat falls within a test.
+ * election, and it never steps down.
  */
 final class PlainRatis implements AutoCloseable {
   private static final TimeDuration NEVER = TimeDuration.valueOf(1, TimeUnit.HOURS);
   private static final TimeDuration SOON = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
+
+  /** An appender may miss the signal to send, and then sleeps until its next heartbeat. */
+  private static final TimeDuration TWO_HEARTBEATS = TimeDuration.valueOf(4, TimeUnit.SECONDS);
 
   final RaftGroupId group = RaftGroupId.valueOf(UUID.randomUUID());
   Supplier<StateMachine> stateMachines = Readable::new;
@@ -86,7 +89,7 @@ final class PlainRatis implements AutoCloseable {
     TimeDuration first = id.equals("a") ? SOON : NEVER;
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, first);
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, first.multiply(2));
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, NEVER);
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, id.equals("a") ? TWO_HEARTBEATS : NEVER);
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, NEVER.multiply(2));
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);

@@ -99,7 +99,7 @@ class RatisBehaviourTest {
     RaftServer.Division follower = ratis.of("a", "b").start("b");
     RaftServer.Division leader = ratis.lead();
 
-    // A leader's first heartbeats may carry a commit, so one late commit of several is enough.
+    // A heartbeat may happen to carry a commit, so one late commit of several is enough.
     boolean late = false;
     for (int tries = 0; tries < 10 && !late; tries++) {
       long index = ratis.submit(leader, RaftClientRequest.writeRequestType()).get().getLogIndex();
