@@ -64,10 +64,17 @@ class ReplicatedSwarmTest {
               PATIENCE);
 
       assertThat(shown).as("one leader in %s", swarm.view().nodes()).isTrue();
-      assertThat(swarm.view().nodes())
-          .filteredOn(node -> node.role() == NodeRole.MANAGER)
-          .hasSize(3)
-          .allMatch(node -> node.manager() != null && node.manager().reachable());
+      // The last manager may still be starting when the other two have elected a leader.
+      boolean reached =
+          swarm.await(
+              view ->
+                  view.nodes().stream()
+                          .filter(node -> node.role() == NodeRole.MANAGER)
+                          .filter(node -> node.manager() != null && node.manager().reachable())
+                          .count()
+                      == 3,
+              PATIENCE);
+      assertThat(reached).as("three reachable in %s", swarm.view().nodes()).isTrue();
     }
   }
 
