@@ -116,7 +116,7 @@ class DataDirectoryTest {
     "ONE_MANAGER, segment-*, data-keys",
     "ONE_MANAGER, data-keys, data-keys",
     "ONE_MANAGER, data-keys*, data-keys",
-    "THREE_MANAGERS, */member, not empty",
+    "THREE_MANAGERS, */member, member is missing",
     "NODE, node.properties, node.properties",
     "NODE, raft/member, member",
     "NODE, raft**, missing"
