@@ -13,7 +13,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.ServedNames;
 import io.swarm4j.network.dataplane.SharedNames;
 import io.swarm4j.network.dataplane.UserSpacePlane;
@@ -42,9 +42,9 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   private final Supplier<View> views;
   private final Discovery discovery;
   private final NodeNetworks nodeNetworks;
+  private final MachinePlane plane;
   private volatile NetworkSurroundings surroundings;
   private volatile AddressPlan addresses = AddressPlan.none();
-  private volatile @Nullable UserSpacePlane plane;
 
   /** Carries nothing before {@link #start}. Blocks while the routes of hosts are read. */
   public EmbeddedNetwork(EngineOptions options, Loop loop, Supplier<View> views) {
@@ -53,6 +53,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.views = views;
     this.discovery = new Discovery(views, this::isHeld);
     this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
+    this.plane = new MachinePlane(name, options.time(), options.localhost(), Neighbours.NONE);
     this.surroundings = NodeNetworks.around(ofFirstNodes(options));
   }
 
@@ -85,13 +86,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     addresses = plan;
     if (plan.isLeased()) {
       surroundings = surroundings.withCarried(plan.overlays());
-      plane =
-          UserSpacePlane.following(
-              store,
-              name,
-              options.time(),
-              new MachineAddresses(options.localhost(), this::isHeld, plan.ports()),
-              discovery);
+      plane.start(store::view, store.feed(), this::isHeld, plan.ports(), discovery);
     }
   }
 
@@ -111,7 +106,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   @Override
   @Nullable UserSpacePlane carrying() {
-    return plane;
+    return plane.running();
   }
 
   @Override
@@ -121,7 +116,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   /** See {@link UserSpacePlane#setHalted}; completes with whether that plane has the ports. */
   public CompletionStage<Boolean> setHalted(NodeId node, boolean halted) {
-    UserSpacePlane open = plane;
+    UserSpacePlane open = plane.running();
     return open == null
         ? CompletableFuture.completedFuture(false)
         : open.setHalted(node, halted).thenApply(done -> true);
@@ -139,7 +134,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   @Override
   public Map<NetworkId, InetSocketAddress> nameServers() {
-    UserSpacePlane open = plane;
+    UserSpacePlane open = plane.running();
     return open == null ? Map.of() : open.nameServers();
   }
 
@@ -159,14 +154,11 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     if (ports != null) {
       return new SharedNames(discovery, ports);
     }
-    return plane == null ? discovery : new ServedNames(discovery, views, this::isHeld);
+    return plane.running() == null ? discovery : new ServedNames(discovery, views, this::isHeld);
   }
 
   @Override
   public void close() {
-    UserSpacePlane open = plane;
-    if (open != null) {
-      open.close();
-    }
+    plane.close();
   }
 }

@@ -2,11 +2,9 @@ package io.swarm4j.internal.network;
 
 import io.swarm4j.PortProblem;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
@@ -15,10 +13,8 @@ import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.FrontendPlan;
 import io.swarm4j.network.dataplane.LoopbackLease;
-import io.swarm4j.network.dataplane.MachineAddresses;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.UserSpacePlane;
-import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
@@ -31,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,15 +45,14 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private static final Duration RETRY = Duration.ofMillis(200);
 
   private final Time time;
-  private final boolean localhost;
+  private final MachinePlane plane;
   private final Neighbours neighbours;
   private final Supplier<@Nullable UserSpacePlane> earlier;
   private final boolean possible = LoopbackLease.isSupported();
   private final Loop loop;
-  private AddressPlan plan = AddressPlan.none();
   private boolean warned;
+  private volatile boolean closed;
   private volatile @Nullable Manager leading;
-  private volatile @Nullable UserSpacePlane plane;
 
   /** Whether the process of another manager carries the traffic, as far as this one knows. */
   private volatile boolean elsewhere;
@@ -79,21 +73,19 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     super(name);
     this.neighbours = neighbours;
     this.earlier = earlier;
-
     this.time = time;
-    this.localhost = localhost;
+    this.plane = new MachinePlane(name, time, localhost, neighbours);
     this.loop = time.newLoop("swarm-" + name + "-leader-network");
   }
 
   /** Whether this process has begun to carry the traffic of its machine as that of the leader. */
   public boolean isCarrying() {
-    return plane != null;
+    return !closed && plane.running() != null;
   }
 
   @Override
   @Nullable UserSpacePlane carrying() {
-    UserSpacePlane own = plane;
-    return own != null ? own : earlier.get();
+    return isCarrying() ? plane.running() : earlier.get();
   }
 
   /** Each task listens on the same loopback network. */
@@ -133,10 +125,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     loop.execute(
         () -> {
           try {
-            if (!plan.isLeased() && possible) {
-              plan = AddressPlan.lease(name, time, null);
-            }
-            taken.complete(plan);
+            taken.complete(possible ? plane.lease(name, null) : AddressPlan.none());
           } catch (RuntimeException refused) {
             taken.completeExceptionally(refused);
           }
@@ -166,19 +155,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
       return;
     }
     try {
-      if (!plan.isLeased()) {
-        plan = AddressPlan.lease(name, time, ingress);
-      }
-      Store store = manager.store();
-      Predicate<Ip> held = plan::holds;
-      Discovery discovery = new Discovery(store::view, held);
-      plane =
-          UserSpacePlane.following(
-              store,
-              name,
-              time,
-              new MachineAddresses(localhost, held, null, neighbours),
-              discovery);
+      plane.lease(name, ingress);
+      plane.start(manager.store()::view, manager.store().feed());
       elsewhere = false;
     } catch (SwarmException taken) {
       if (!elsewhere) {
@@ -192,17 +170,6 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private static boolean isLoopback(Network ingress) {
     return !ingress.spec().pools().isEmpty()
         && AddressPlan.isLoopback(ingress.spec().pools().get(0).subnet().first());
-  }
-
-  private void end() {
-    leading = null;
-    UserSpacePlane open = plane;
-    plane = null;
-    if (open != null) {
-      Closeables.quietly(open);
-    }
-    plan.close();
-    plan = AddressPlan.none();
   }
 
   @Override
@@ -227,7 +194,9 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          end();
+          leading = null;
+          closed = true;
+          plane.close();
           done.complete(null);
         });
     try {

@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.relay;
 
 import io.swarm4j.internal.network.LeaderNetwork;
+import io.swarm4j.internal.network.MachinePlane;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.InvalidSpecException;
@@ -16,10 +17,8 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
-import io.swarm4j.network.dataplane.MachineAddresses;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.UserSpacePlane;
-import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.ports.PortKey;
 import io.swarm4j.node.internal.Advertised;
@@ -67,8 +66,6 @@ public final class HostDataPlane implements AutoCloseable {
 
   private final String name;
   private final String id;
-  private final boolean localhost;
-  private final Time time;
   private final FollowedState state;
   private final Supplier<@Nullable ManagerNetwork> managers;
   private final List<Ip> outside;
@@ -77,11 +74,10 @@ public final class HostDataPlane implements AutoCloseable {
   private final RelayClient client;
   private final String address;
   private final Loop loop;
+  private final MachinePlane plane;
   private View seen = View.EMPTY;
   private boolean carried;
   private boolean warned;
-  private AddressPlan plan = AddressPlan.none();
-  private volatile @Nullable UserSpacePlane plane;
 
   private HostDataPlane(
       NodeSettings settings,
@@ -91,11 +87,12 @@ public final class HostDataPlane implements AutoCloseable {
       Supplier<@Nullable ManagerNetwork> managers) {
     this.name = settings.hostname();
     this.id = machine();
-    this.localhost = settings.publishOnLocalhost();
-    this.time = settings.time();
+    boolean localhost = settings.publishOnLocalhost();
+    Time time = settings.time();
     this.state = state;
     this.managers = managers;
     this.outside = localhost ? ownAddress(host) : List.of();
+    this.plane = new MachinePlane(name + "-machine", time, localhost, neighbours());
     this.connections = new GrpcEventLoops("swarm-" + name + "-relay", time);
     try {
       this.server = listen(settings, own, state, connections);
@@ -203,7 +200,7 @@ public final class HostDataPlane implements AutoCloseable {
    * What carries the traffic of this machine since another one led; null if that is not done here.
    */
   public @Nullable UserSpacePlane plane() {
-    return plane;
+    return plane.running();
   }
 
   private boolean isElsewhere(Node node) {
@@ -219,10 +216,10 @@ public final class HostDataPlane implements AutoCloseable {
     loop.schedule(PERIOD, this::look);
     View view = state.view();
     boolean byManager = managers.get() instanceof LeaderNetwork own && own.isCarrying();
-    if (plane == null && !byManager && isLedFromElsewhere(view)) {
+    if (plane() == null && !byManager && isLedFromElsewhere(view)) {
       carry(view);
     }
-    boolean carries = plane != null || byManager;
+    boolean carries = plane() != null || byManager;
     if (view != seen || carries != carried) {
       seen = view;
       carried = carries;
@@ -242,7 +239,7 @@ public final class HostDataPlane implements AutoCloseable {
       return;
     }
     try {
-      plan = AddressPlan.lease(name, time, ingress);
+      plane.lease(name, ingress);
     } catch (SwarmException taken) {
       if (!warned && isAlone(view)) {
         warned = true;
@@ -250,14 +247,7 @@ public final class HostDataPlane implements AutoCloseable {
       }
       return;
     }
-    plane =
-        UserSpacePlane.following(
-            state::view,
-            state.feed(),
-            name + "-machine",
-            time,
-            new MachineAddresses(localhost, plan::holds, null, neighbours()),
-            new Discovery(state::view, plan::holds));
+    plane.start(state::view, state.feed());
   }
 
   /** Whether no other process of this swarm is on this machine. */
@@ -313,10 +303,6 @@ public final class HostDataPlane implements AutoCloseable {
     client.close();
     server.close();
     connections.close();
-    UserSpacePlane open = plane;
-    if (open != null) {
-      open.close();
-    }
-    plan.close();
+    plane.close();
   }
 }

@@ -1,0 +1,78 @@
+package io.swarm4j.internal.network;
+
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.MachineAddresses;
+import io.swarm4j.network.dataplane.Neighbours;
+import io.swarm4j.network.dataplane.UserSpacePlane;
+import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owner of a machine's user-space data plane and of the loopback addresses leased for it. One
+ * thread at a time uses it; any may call {@link #running}.
+ */
+public final class MachinePlane implements AutoCloseable {
+  private final String name;
+  private final Time time;
+  private final boolean localhost;
+  private final Neighbours neighbours;
+  private AddressPlan leased = AddressPlan.none();
+  private volatile @Nullable UserSpacePlane plane;
+
+  /**
+   * Carries nothing before it is started.
+   *
+   * @param name of the plane's threads
+   * @param localhost whether published ports are open on 127.0.0.1, too
+   */
+  public MachinePlane(String name, Time time, boolean localhost, Neighbours neighbours) {
+    this.name = name;
+    this.time = time;
+    this.localhost = localhost;
+    this.neighbours = neighbours;
+  }
+
+  /** Leases a block of addresses, unless it has one; see {@link AddressPlan#lease}. */
+  public AddressPlan lease(String swarm, @Nullable Network ingress) {
+    if (!leased.isLeased()) {
+      leased = AddressPlan.lease(swarm, time, ingress);
+    }
+    return leased;
+  }
+
+  /** Starts the plane on the leased addresses. */
+  public void start(Supplier<View> views, ChangeFeed feed) {
+    start(views, feed, leased::holds, null, new Discovery(views, leased::holds));
+  }
+
+  /** Starts the plane on addresses that the caller holds; see {@link MachineAddresses}. */
+  void start(
+      Supplier<View> views,
+      ChangeFeed feed,
+      Predicate<Ip> held,
+      @Nullable PortMap ports,
+      Discovery discovery) {
+    MachineAddresses machine = new MachineAddresses(localhost, held, ports, neighbours);
+    plane = UserSpacePlane.following(views, feed, name, time, machine, discovery);
+  }
+
+  /** The plane; null before the start. */
+  public @Nullable UserSpacePlane running() {
+    return plane;
+  }
+
+  @Override
+  public void close() {
+    Closeables.quietly(plane);
+    leased.close();
+  }
+}
