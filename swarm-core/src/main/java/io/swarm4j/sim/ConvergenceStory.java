@@ -1,14 +1,12 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Agent;
-import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Placement;
-import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
@@ -30,20 +28,15 @@ import java.util.function.UnaryOperator;
  * Services of which it is easy to say too early that they are done, on workers that are shut down,
  * halted and started again. The network and the managers do not fail, so that every word arrives.
  */
-final class ConvergenceStory {
+final class ConvergenceStory extends Story {
   static final String CLOSED = "the tasks of a node that was shut down are known to have ended";
   static final String CRASHES = "a release that crashes again and again has not converged";
 
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
   private static final int STEPS = 30;
 
-  private final Plan plan;
-  private final Chance chance;
-  private Duration at = Duration.ZERO;
-
   ConvergenceStory(Plan plan, Chance chance) {
-    this.plan = plan;
-    this.chance = chance;
+    super(plan, chance);
   }
 
   /** One that listens late, and one that crashes after an update has stopped watching it. */
@@ -55,12 +48,12 @@ final class ConvergenceStory {
 
   void write() {
     plan.at(at, "create network", ConvergenceStory::network);
-    create(spec("shop", "late:1").withReplicas(3).withEndpoint(published(8080)));
+    create(spec("shop", "late:1").withReplicas(3).withEndpoint(Scenarios.published(8080)));
     create(
         on(any(NODES))
             .apply(spec("edge", "late:1"))
             .withMode(new ServiceMode.Global())
-            .withEndpoint(published(8081)));
+            .withEndpoint(Scenarios.published(8081)));
     create(on("nowhere").apply(spec("homeless", "web:1")));
     ServiceSpec db = spec("db", "web:1");
     create(
@@ -100,8 +93,8 @@ final class ConvergenceStory {
       }
       case 6 -> {
         Availability wanted = any(List.of(Availability.PAUSE, Availability.DRAIN));
-        availability(node, wanted, at);
-        availability(node, Availability.ACTIVE, later);
+        Scenarios.availability(plan, at, node, wanted);
+        Scenarios.availability(plan, later, node, Availability.ACTIVE);
       }
       case 7 -> plan.during(at, later, InjectedFault.powerOff(node));
       case 8 ->
@@ -168,31 +161,8 @@ final class ConvergenceStory {
     return ServiceSpec.of(name, image).withUpdate(policy).withRollback(policy);
   }
 
-  private static EndpointSpec published(int port) {
-    return EndpointSpec.publish(PortSpec.ingress(port, 80));
-  }
-
   private static UnaryOperator<ServiceSpec> on(String node) {
     return spec ->
         spec.withTask(spec.task().withPlacement(Placement.constrained("node.hostname==" + node)));
-  }
-
-  private void create(ServiceSpec spec) {
-    plan.at(at, "create " + spec.name(), c -> Users.create(c, spec));
-  }
-
-  private void update(String name, String what, UnaryOperator<ServiceSpec> change) {
-    plan.at(at, what + " of " + name, c -> Users.update(c, name, change));
-  }
-
-  private void availability(String node, Availability wanted, Duration when) {
-    plan.at(
-        when,
-        "set " + node + " " + wanted,
-        c -> Users.node(c, node, spec -> spec.withAvailability(wanted)));
-  }
-
-  private <T> T any(List<T> all) {
-    return all.get(chance.nextInt(all.size()));
   }
 }

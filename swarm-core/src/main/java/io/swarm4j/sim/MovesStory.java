@@ -18,18 +18,13 @@ import java.util.Map;
  * Services whose tasks have to move all the time: nodes are drained, get and lose labels, fail and
  * return, and the swarm is rebalanced, while updates and scaling go on.
  */
-final class MovesStory {
+final class MovesStory extends Story {
   private static final List<String> NODES = List.of("m1", "w1", "w2", "w3", "w4", "w5");
   private static final List<String> SERVICES = List.of("shop", "mail", "db");
   private static final int STEPS = 30;
 
-  private final Plan plan;
-  private final Chance chance;
-  private Duration at = Duration.ZERO;
-
   MovesStory(Plan plan, Chance chance) {
-    this.plan = plan;
-    this.chance = chance;
+    super(plan, chance);
   }
 
   void write() {
@@ -50,8 +45,8 @@ final class MovesStory {
     String node = any(NODES);
     switch (chance.nextInt(12)) {
       case 0, 1, 2 -> {
-        availability(node, Availability.DRAIN, at);
-        availability(node, Availability.ACTIVE, at.plusSeconds(chance.nextInt(90)));
+        Scenarios.availability(plan, at, node, Availability.DRAIN);
+        Scenarios.availability(plan, at.plusSeconds(chance.nextInt(90)), node, Availability.ACTIVE);
       }
       case 3, 4 -> {
         label(node, "b", at);
@@ -83,13 +78,6 @@ final class MovesStory {
     }
   }
 
-  private void availability(String node, Availability wanted, Duration when) {
-    plan.at(
-        when,
-        "set " + node + " " + wanted,
-        c -> Users.node(c, node, spec -> spec.withAvailability(wanted)));
-  }
-
   private void label(String node, String zone, Duration when) {
     plan.at(
         when,
@@ -113,9 +101,5 @@ final class MovesStory {
     return chance.withProbability(0.7)
         ? spec.withTask(spec.task().withPlacement(Placement.constrained("node.labels.zone == a")))
         : spec;
-  }
-
-  private <T> T any(List<T> all) {
-    return all.get(chance.nextInt(all.size()));
   }
 }

@@ -24,19 +24,14 @@ import java.util.function.UnaryOperator;
  * Few services, and all that their owners and the operators of the nodes do to them, each in the
  * middle of any other: releases that fail, scaling, labels, rollbacks, drains, pauses, removal.
  */
-final class OperationsStory {
+final class OperationsStory extends Story {
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
   private static final List<String> SERVICES = List.of("shop", "mail", "db");
   private static final List<String> KEYS = List.of("key", "token");
   private static final int STEPS = 40;
 
-  private final Plan plan;
-  private final Chance chance;
-  private Duration at = Duration.ZERO;
-
   OperationsStory(Plan plan, Chance chance) {
-    this.plan = plan;
-    this.chance = chance;
+    super(plan, chance);
   }
 
   /** Good releases, bad ones, some that are not there, and one that takes its time to end. */
@@ -58,8 +53,7 @@ final class OperationsStory {
   }
 
   private void create(String name) {
-    ServiceSpec spec = spec(name);
-    plan.at(at, "create " + name, c -> Users.create(c, spec));
+    create(spec(name));
   }
 
   private void step(int number) {
@@ -115,8 +109,9 @@ final class OperationsStory {
       }
       case 19, 20 -> {
         Availability wanted = any(List.of(Availability.PAUSE, Availability.DRAIN));
-        availability(node, wanted, at);
-        availability(node, Availability.ACTIVE, at.plusSeconds(chance.nextInt(120)));
+        Scenarios.availability(plan, at, node, wanted);
+        Scenarios.availability(
+            plan, at.plusSeconds(chance.nextInt(120)), node, Availability.ACTIVE);
       }
       default -> {
         InjectedFault fault =
@@ -128,17 +123,6 @@ final class OperationsStory {
         plan.during(at, at.plusSeconds(1 + chance.nextInt(40)), fault);
       }
     }
-  }
-
-  private void update(String name, String what, UnaryOperator<ServiceSpec> change) {
-    plan.at(at, what + " of " + name, c -> Users.update(c, name, change));
-  }
-
-  private void availability(String node, Availability wanted, Duration when) {
-    plan.at(
-        when,
-        "set " + node + " " + wanted,
-        c -> Users.node(c, node, spec -> spec.withAvailability(wanted)));
   }
 
   private ServiceSpec spec(String name) {
@@ -196,9 +180,5 @@ final class OperationsStory {
         .order(any(List.of(UpdateOrder.STOP_FIRST, UpdateOrder.START_FIRST)))
         .failureAction(chance.withProbability(0.7) ? FailureAction.ROLLBACK : FailureAction.PAUSE)
         .build();
-  }
-
-  private <T> T any(List<T> all) {
-    return all.get(chance.nextInt(all.size()));
   }
 }

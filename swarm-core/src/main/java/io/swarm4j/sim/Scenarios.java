@@ -85,7 +85,7 @@ public final class Scenarios {
         .withEndpoint(published(8080));
   }
 
-  private static EndpointSpec published(int port) {
+  static EndpointSpec published(int port) {
     return EndpointSpec.publish(PortSpec.ingress(port, 80));
   }
 
@@ -196,7 +196,7 @@ public final class Scenarios {
         });
   }
 
-  private static void availability(Plan plan, Duration at, String machine, Availability wanted) {
+  static void availability(Plan plan, Duration at, String machine, Availability wanted) {
     plan.at(
         at,
         "set " + machine + " " + wanted,

@@ -14,13 +14,12 @@ import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
 
 /**
  * Services with data in volumes, some of them shared, are scaled to zero, removed, created again
  * and given other policies, while nodes are drained or lost and volumes are released.
  */
-final class VolumesStory {
+final class VolumesStory extends Story {
   private static final List<String> NODES = List.of("w1", "w2", "w3", "w4", "w5");
   private static final List<String> SERVICES = List.of("db", "queue", "backup");
   private static final List<String> VOLUMES = List.of("data", "data", "part-{{.Task.Slot}}");
@@ -28,13 +27,8 @@ final class VolumesStory {
   private static final Duration LONGEST_FAULT = Duration.ofMinutes(2);
   private static final Duration TO_RECOVER = Duration.ofMinutes(1);
 
-  private final Plan plan;
-  private final Chance chance;
-  private Duration at = Duration.ZERO;
-
   VolumesStory(Plan plan, Chance chance) {
-    this.plan = plan;
-    this.chance = chance;
+    super(plan, chance);
   }
 
   void write() {
@@ -44,7 +38,7 @@ final class VolumesStory {
       step(i);
     }
     at = at.plus(LONGEST_FAULT).plus(TO_RECOVER);
-    availability(any(NODES), Availability.PAUSE, at);
+    Scenarios.availability(plan, at, any(NODES), Availability.PAUSE);
     SERVICES.forEach(name -> plan.at(at, InjectedFault.crash(name, 1)));
     at = at.plusSeconds(20);
     SERVICES.forEach(name -> policy(name, "prefers"));
@@ -106,9 +100,10 @@ final class VolumesStory {
       case 8 -> plan.at(at, InjectedFault.crash(name, 1));
       case 9 -> plan.at(at, "release volumes of " + node, c -> Users.releaseVolumes(c, node));
       case 10 -> {
-        availability(node, any(List.of(Availability.PAUSE, Availability.DRAIN)), at);
-        availability(
-            node, Availability.ACTIVE, at.plus(chance.between(Duration.ZERO, LONGEST_FAULT)));
+        Scenarios.availability(
+            plan, at, node, any(List.of(Availability.PAUSE, Availability.DRAIN)));
+        Scenarios.availability(
+            plan, at.plus(chance.between(Duration.ZERO, LONGEST_FAULT)), node, Availability.ACTIVE);
       }
       default -> {
         InjectedFault fault =
@@ -129,17 +124,6 @@ final class VolumesStory {
     update(name, "policy " + policy, spec -> spec.withLabels(labels(policy)));
   }
 
-  private void update(String name, String what, UnaryOperator<ServiceSpec> change) {
-    plan.at(at, what + " of " + name, c -> Users.update(c, name, change));
-  }
-
-  private void availability(String node, Availability wanted, Duration when) {
-    plan.at(
-        when,
-        "set " + node + " " + wanted,
-        c -> Users.node(c, node, spec -> spec.withAvailability(wanted)));
-  }
-
   private static ServiceSpec mounting(ServiceSpec spec, String volume) {
     List<Mount> mounts = List.of(Mount.volume(volume, "/data"));
     return spec.withTask(spec.task().withContainer(spec.task().container().withMounts(mounts)));
@@ -151,9 +135,5 @@ final class VolumesStory {
 
   private String anyPolicy() {
     return any(List.of("requires", "requires", "prefers"));
-  }
-
-  private <T> T any(List<T> all) {
-    return all.get(chance.nextInt(all.size()));
   }
 }

@@ -27,16 +27,13 @@ import java.util.function.UnaryOperator;
  * What users do with jobs, secrets and configs, beside all else: jobs that run once, on request or
  * by a schedule, and some of which fail; secrets and configs that get new versions and are removed.
  */
-final class WorkloadStory {
+final class WorkloadStory extends Story {
   private static final List<String> SECRETS = List.of("token", "key", "password");
   private static final String CONFIG = "settings";
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
   private static final int STEPS = 50;
 
-  private final Plan plan;
-  private final Chance chance;
   private final UnaryOperator<ServiceSpec> shape;
-  private Duration at = Duration.ZERO;
 
   /**
    * Has nothing written yet.
@@ -44,8 +41,7 @@ final class WorkloadStory {
    * @param shape has the last word on each service and job that is created
    */
   WorkloadStory(Plan plan, Chance chance, UnaryOperator<ServiceSpec> shape) {
-    this.plan = plan;
-    this.chance = chance;
+    super(plan, chance);
     this.shape = shape;
   }
 
@@ -96,10 +92,6 @@ final class WorkloadStory {
       }
       default -> Scenarios.anyStep(plan, at, chance, number);
     }
-  }
-
-  private <T> T any(List<T> all) {
-    return all.get(chance.nextInt(all.size()));
   }
 
   private ServiceSpec job(String name) {
