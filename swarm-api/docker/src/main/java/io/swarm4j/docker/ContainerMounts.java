@@ -10,7 +10,6 @@ import com.github.dockerjava.api.model.TmpfsOptions;
 import com.github.dockerjava.api.model.VolumeOptions;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Reason;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -41,7 +40,7 @@ final class ContainerMounts {
   }
 
   private static TaskFailure tooOld(Mount mount, String option, int release) {
-    return failed(
+    return EngineFailures.startFailed(
         String.format(
             Locale.ROOT,
             "mount %s: %s needs Docker Engine %d or newer",
@@ -76,7 +75,7 @@ final class ContainerMounts {
       case VOLUME -> volume(mount, result);
       case TMPFS -> result.withType(MountType.TMPFS).withTmpfsOptions(tmpfs(mount));
       case NPIPE, CLUSTER ->
-          throw failed(
+          throw EngineFailures.startFailed(
               "mount " + mount.target() + ": the engine has no " + mount.type() + " mounts");
     };
   }
@@ -114,7 +113,7 @@ final class ContainerMounts {
         .findFirst()
         .orElseThrow(
             () ->
-                failed(
+                EngineFailures.startFailed(
                     "propagation "
                         + name
                         + " is unknown; one of "
@@ -144,9 +143,5 @@ final class ContainerMounts {
   @SuppressWarnings("deprecation") // it has no other way
   private static void add(DockerObject options, String field, Object value) {
     DockerObjectAccessor.overrideRawValue(options, field, value);
-  }
-
-  private static TaskFailure failed(String text) {
-    return new TaskFailure(new Reason.StartFailed(text), text);
   }
 }

@@ -11,14 +11,12 @@ import com.github.dockerjava.api.model.PortBinding;
 import com.github.dockerjava.api.model.Ports;
 import com.github.dockerjava.api.model.Ulimit;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.PortSpec;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskSpec.LogDriver;
@@ -209,7 +207,8 @@ record ContainerPlan(
     try {
       return Capability.valueOf(bare);
     } catch (IllegalArgumentException unknown) {
-      throw failed("capability " + name + " is unknown; use a name such as NET_ADMIN, or ALL");
+      throw EngineFailures.startFailed(
+          "capability " + name + " is unknown; use a name such as NET_ADMIN, or ALL");
     }
   }
 
@@ -217,9 +216,5 @@ record ContainerPlan(
     LogDriver wanted = context.service().task().logDriver();
     LogDriver driver = wanted == null || wanted.name().isEmpty() ? logDriver : wanted;
     return new NamedLogConfig(driver);
-  }
-
-  private static TaskFailure failed(String text) {
-    return new TaskFailure(new Reason.StartFailed(text), text);
   }
 }

@@ -6,10 +6,8 @@ import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
 import io.swarm4j.agent.NetProbe;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
-import io.swarm4j.model.Reason;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -66,7 +64,7 @@ final class ContainerProbes {
     Ip known = address.get();
     if (known == null) {
       String text = "the container has no address that this machine reaches";
-      throw new TaskFailure(new Reason.StartFailed(text), text);
+      throw EngineFailures.startFailed(text);
     }
     return known.toInetAddress();
   }

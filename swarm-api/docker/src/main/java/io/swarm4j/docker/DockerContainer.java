@@ -13,7 +13,6 @@ import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
@@ -469,27 +468,24 @@ final class DockerContainer extends SteppedContainer {
   public Interaction exec(ExecSpec spec, ExecStreams streams) {
     return isRunning()
         ? EngineCommand.start(runtime.engine(), runtime.work(), knownId(), spec, streams)
-        : Interaction.failed(failed("task " + name + " does not run"));
+        : Interaction.failed(EngineFailures.startFailed("task " + name + " does not run"));
   }
 
   @Override
   public Interaction attach(ExecStreams streams) {
     if (!isRunning()) {
-      return Interaction.failed(failed("task " + name + " does not run"));
+      return Interaction.failed(EngineFailures.startFailed("task " + name + " does not run"));
     }
     return new EngineAttachment(
         runtime.engine(), runtime.work(), knownId(), terminal, openStdin, streams, exit());
-  }
-
-  private static TaskFailure failed(String text) {
-    return new TaskFailure(new Reason.StartFailed(text), text);
   }
 
   @Override
   public CompletionStage<ProcessTable> processes(List<String> options) {
     return isRunning()
         ? runtime.work().call(() -> runtime.onEngine().processes(knownId(), options))
-        : CompletableFuture.failedFuture(failed("task " + name + " does not run"));
+        : CompletableFuture.failedFuture(
+            EngineFailures.startFailed("task " + name + " does not run"));
   }
 
   @Override

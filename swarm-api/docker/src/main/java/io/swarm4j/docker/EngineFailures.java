@@ -92,4 +92,9 @@ final class EngineFailures {
     String text = text(failure);
     return new TaskFailure(new Reason.StartFailed(text), text, failure);
   }
+
+  /** The failure of a task that cannot start, for a reason that the node itself has found. */
+  static TaskFailure startFailed(String text) {
+    return new TaskFailure(new Reason.StartFailed(text), text);
+  }
 }

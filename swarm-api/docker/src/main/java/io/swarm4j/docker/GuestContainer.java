@@ -12,7 +12,6 @@ import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.docker.ContainerNetworking.Attachments;
 import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.docker.EngineConnection.Answer;
@@ -20,7 +19,6 @@ import io.swarm4j.internal.Guests;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.io.IOException;
@@ -293,7 +291,7 @@ final class GuestContainer implements Container {
   private Attachments prepared() {
     Attachments present = networks;
     if (present == null || id != null) {
-      throw failure("its container is there already: ask the node's engine");
+      throw EngineFailures.startFailed("its container is there already: ask the node's engine");
     }
     return present;
   }
@@ -343,9 +341,5 @@ final class GuestContainer implements Container {
   @Override
   public CompletionStage<Usage> usage() {
     return CompletableFuture.completedFuture(new Usage(0, 0, 0));
-  }
-
-  private static TaskFailure failure(String text) {
-    return new TaskFailure(new Reason.StartFailed(text), text);
   }
 }

@@ -2,12 +2,10 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.PortSpec;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
@@ -110,7 +108,8 @@ final class KernelNetworking implements ContainerNetworking {
         await(node.thenCompose(KernelNode::restoreBridges), "the bridge of " + name);
       }
     } catch (DockerException refused) {
-      throw failure("cannot make the network " + name + ": " + EngineFailures.text(refused));
+      throw EngineFailures.startFailed(
+          "cannot make the network " + name + ": " + EngineFailures.text(refused));
     }
   }
 
@@ -162,18 +161,15 @@ final class KernelNetworking implements ContainerNetworking {
     }
   }
 
-  private static TaskFailure failure(String detail) {
-    return new TaskFailure(new Reason.StartFailed(detail), detail);
-  }
-
   static <T> T await(CompletionStage<T> stage, String what) {
     try {
       return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException failed) {
-      throw failure("the node's data plane did not provide " + what + ": " + failed);
+      throw EngineFailures.startFailed(
+          "the node's data plane did not provide " + what + ": " + failed);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
-      throw failure("interrupted while waiting for " + what);
+      throw EngineFailures.startFailed("interrupted while waiting for " + what);
     }
   }
 }

@@ -1,10 +1,8 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.model.Mount;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.FileErrors;
 import java.io.IOException;
@@ -119,7 +117,7 @@ public final class SwarmSocket implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     String text = "mount of " + ofEngine + ": the node does not serve its Engine API yet";
-    throw new TaskFailure(new Reason.StartFailed(text), text);
+    throw EngineFailures.startFailed(text);
   }
 
   /** Whether a container has it; one of an earlier life of the node then has a dead one. */

@@ -52,7 +52,7 @@ final class TaskFiles {
       return mounts;
     }
     if (!isPossible()) {
-      throw failed(
+      throw EngineFailures.startFailed(
           "secrets and configs need an engine on this machine, reached by a Unix socket, and "
               + MemoryFolder.MEMORY);
     }
@@ -97,10 +97,6 @@ final class TaskFiles {
 
   private static Path source(Path folder, TaskFile file) {
     return folder.resolve(URLEncoder.encode(file.path(), StandardCharsets.UTF_8));
-  }
-
-  private static TaskFailure failed(String text) {
-    return new TaskFailure(new Reason.StartFailed(text), text);
   }
 
   /** Deletes a task's files. Idempotent. */

@@ -7,6 +7,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -57,11 +58,17 @@ public record Waiting(Time time) {
     return cause == null ? new UnavailableException(text) : new UnavailableException(text, cause);
   }
 
-  private static SwarmException unwrap(ExecutionException failed) {
-    Throwable cause = failed.getCause();
+  /** What has failed, without the wrappers that completion stages put around it. */
+  public static Throwable cause(Throwable failure) {
+    Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
+    return cause;
+  }
+
+  private static SwarmException unwrap(ExecutionException failed) {
+    Throwable cause = cause(Objects.requireNonNullElse(failed.getCause(), failed));
     if (cause instanceof SwarmException ours) {
       ours.addSuppressed(new WaitedHere());
       return ours;

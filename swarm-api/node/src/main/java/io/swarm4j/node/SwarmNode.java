@@ -5,6 +5,7 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Uninterruptibly;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
@@ -27,7 +28,6 @@ import io.swarm4j.node.internal.membership.Recovery;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.SwarmSecurity;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.security.JoinToken;
@@ -345,7 +345,7 @@ public final class SwarmNode implements AutoCloseable {
       } catch (CompletionException unheard) {
         LOG.warn(
             "no manager heard that this node leaves; remove it there: {}",
-            GrpcErrors.unwrap(unheard).getMessage());
+            Waiting.cause(unheard).getMessage());
       }
     }
     member = null;

@@ -11,6 +11,7 @@ import io.swarm4j.ExecResult;
 import io.swarm4j.Logs;
 import io.swarm4j.event.AuditEvent;
 import io.swarm4j.event.AuditReport;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -24,7 +25,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.TestRoot;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.ManagerRpcService;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.security.Certificates;
@@ -243,7 +243,7 @@ class ManagersTest {
         .handle(
             (created, failure) -> {
               if (failure != null) {
-                assertThat(GrpcErrors.unwrap(failure)).isInstanceOf(ConflictException.class);
+                assertThat(Waiting.cause(failure)).isInstanceOf(ConflictException.class);
               }
               return failure == null;
             })

@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ServiceSpec;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -70,10 +70,7 @@ public final class ImagePins {
   }
 
   private static Optional<ResolvedImage> unknown(String tag, Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = Waiting.cause(failure);
     LOG.warn(
         "image={} could not be resolved to a digest by its registry: each node will pull the tag"
             + " itself, so nodes may run different versions: {}",

@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.orchestrator.DependencyGate;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.BalancingMoves;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.HashSet;
@@ -88,7 +89,7 @@ final class Blockers {
             .filter(node -> node.spec().availability() == Availability.ACTIVE)
             .anyMatch(service.spec().task().placement()::allows);
     boolean global = service.spec().mode().isGlobal();
-    if (others && (!global || Convergences.isRollingOut(service))) {
+    if (others && (!global || BalancingMoves.isRollingOut(service))) {
       return "";
     }
     List<Task> behind = behind(view, service);

@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.scheduler.BalancingMoves;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
@@ -66,14 +67,7 @@ public record Convergences(
     if (update == null || update.state() == UpdateStatus.State.COMPLETED) {
       return Tally.isChanging(view, service);
     }
-    return isRollingOut(service);
-  }
-
-  static boolean isRollingOut(Service service) {
-    UpdateStatus update = service.updateStatus();
-    return update != null
-        && (update.state() == UpdateStatus.State.UPDATING
-            || update.state() == UpdateStatus.State.ROLLBACK_STARTED);
+    return BalancingMoves.isRollingOut(service);
   }
 
   /**

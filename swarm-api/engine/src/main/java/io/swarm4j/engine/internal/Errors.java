@@ -3,13 +3,13 @@ package io.swarm4j.engine.internal;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.MalformedRequestException;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,7 @@ public final class Errors {
 
   /** The answer that tells of a failure. */
   public static Response response(Throwable failure) {
-    Throwable cause = cause(failure);
+    Throwable cause = Waiting.cause(failure);
     if (cause instanceof ApiException refused) {
       return of(refused.status(), text(cause));
     } else if (cause instanceof MalformedRequestException malformed) {
@@ -44,15 +44,6 @@ public final class Errors {
     }
     LOG.warn("a request failed", cause);
     return of(500, cause instanceof SwarmException ? text(cause) : cause.toString());
-  }
-
-  /** What has failed, without the wrappings of those who waited for it. */
-  public static Throwable cause(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 
   private static Response conflict(ConflictException conflict) {

@@ -12,6 +12,7 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
@@ -28,7 +29,6 @@ import io.swarm4j.node.internal.pki.Renewal;
 import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.relay.NetworkStateReceiver;
 import io.swarm4j.node.internal.rpc.DuplicateNodeException;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -332,13 +332,12 @@ public final class MemberNode implements AutoCloseable {
               if (failure == null || manager != part) {
                 return;
               }
-              if (GrpcErrors.unwrap(failure) instanceof DuplicateNodeException duplicate) {
+              if (Waiting.cause(failure) instanceof DuplicateNodeException duplicate) {
                 LOG.error("this manager takes no part: {}", duplicate.getMessage());
                 roles.execute(this::stopManaging);
               } else {
                 LOG.warn(
-                    "this manager does not take part yet: {}",
-                    GrpcErrors.unwrap(failure).getMessage());
+                    "this manager does not take part yet: {}", Waiting.cause(failure).getMessage());
                 agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
               }
             });
@@ -532,16 +531,10 @@ public final class MemberNode implements AutoCloseable {
     Host facade = host;
     manager = null;
     host = null;
-    if (following != null) {
-      Closeables.quietly(following);
-      following = null;
-    }
-    if (facade != null) {
-      Closeables.quietly(facade);
-    }
-    if (part != null) {
-      Closeables.quietly(part);
-    }
+    Closeables.quietly(following);
+    following = null;
+    Closeables.quietly(facade);
+    Closeables.quietly(part);
   }
 
   /**

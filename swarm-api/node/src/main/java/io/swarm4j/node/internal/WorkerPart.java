@@ -4,10 +4,10 @@ import io.grpc.MethodDescriptor;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.membership.Joining;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DetachRequest;
@@ -80,7 +80,7 @@ public final class WorkerPart implements AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure != null
-                  && GrpcErrors.unwrap(failure) instanceof UnavailableException
+                  && Waiting.cause(failure) instanceof UnavailableException
                   && !calls.isClosed()) {
                 loop.schedule(RETRY, () -> tell(method, request));
               }
@@ -90,8 +90,6 @@ public final class WorkerPart implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    if (host != null) {
-      Closeables.quietly(host);
-    }
+    Closeables.quietly(host);
   }
 }

@@ -13,8 +13,8 @@ import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -220,11 +220,11 @@ public final class LocalEngine implements AutoCloseable {
   public static <T> CompletionStage<T> orIfSilent(CompletionStage<T> told, T instead) {
     return told.exceptionally(
         failure -> {
-          if (Errors.cause(failure) instanceof UnavailableException silent) {
+          if (Waiting.cause(failure) instanceof UnavailableException silent) {
             LOG.warn("answered without the engine of this node: {}", silent.getMessage());
             return instead;
           }
-          throw new CompletionException(Errors.cause(failure));
+          throw new CompletionException(Waiting.cause(failure));
         });
   }
 

@@ -11,7 +11,6 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
@@ -20,6 +19,7 @@ import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.NetworkJson;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
@@ -263,10 +263,10 @@ public final class NetworkRoutes {
         .thenApply(done -> removed.add(network.name()))
         .exceptionally(
             failure -> {
-              if (Errors.cause(failure) instanceof ConflictException) {
+              if (Waiting.cause(failure) instanceof ConflictException) {
                 return removed;
               }
-              throw new CompletionException(Errors.cause(failure));
+              throw new CompletionException(Waiting.cause(failure));
             });
   }
 }

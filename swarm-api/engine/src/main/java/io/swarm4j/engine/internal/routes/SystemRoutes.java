@@ -8,12 +8,12 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.Product;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.ClusterJson;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Task;
@@ -91,7 +91,7 @@ public final class SystemRoutes {
                 Json.append(
                     ours,
                     "Warnings",
-                    Json.array().add("WARNING: " + Errors.cause(silent).getMessage())))
+                    Json.array().add("WARNING: " + Waiting.cause(silent).getMessage())))
         .thenApply(Answers::json);
   }
 

@@ -9,12 +9,12 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
-import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.TaskContainers;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.store.Actor;
 import io.swarm4j.volume.internal.VolumeCatalog;
@@ -237,10 +237,10 @@ public final class VolumeRoutes {
         .thenApply(done -> done ? removed.add(name) : removed)
         .exceptionally(
             failure -> {
-              if (Errors.cause(failure) instanceof ConflictException) {
+              if (Waiting.cause(failure) instanceof ConflictException) {
                 return removed;
               }
-              throw new CompletionException(Errors.cause(failure));
+              throw new CompletionException(Waiting.cause(failure));
             });
   }
 }

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.forwarding;
 
 import io.swarm4j.assembly.internal.LeaderLink;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.WriteOutcome;
@@ -23,7 +23,7 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
           if (failure == null) {
             answer.complete(new LeaderLink.Outcome(outcome.committed(), outcome.newest()));
           } else {
-            answer.completeExceptionally(GrpcErrors.unwrap(failure));
+            answer.completeExceptionally(Waiting.cause(failure));
           }
         });
     var unused =

@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.forwarding;
 
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +90,7 @@ public final class ReadBarrier implements AutoCloseable {
       round.completeExceptionally(
           new UnavailableException(String.valueOf(broken.getMessage()), broken));
     } else if (manager.loop().now().isAfter(deadline)) {
-      round.completeExceptionally(GrpcErrors.unwrap(failure));
+      round.completeExceptionally(Waiting.cause(failure));
     } else {
       Runnable retry = () -> ask(round, deadline);
       pausing = retry;

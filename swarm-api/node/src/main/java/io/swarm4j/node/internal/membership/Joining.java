@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
@@ -9,7 +10,6 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -151,7 +151,7 @@ public final class Joining {
     try {
       return stage.toCompletableFuture().join();
     } catch (CompletionException failed) {
-      if (GrpcErrors.unwrap(failed) instanceof RuntimeException reason) {
+      if (Waiting.cause(failed) instanceof RuntimeException reason) {
         throw reason;
       }
       throw new UnavailableException("the swarm could not be joined", failed);

@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.membership;
 
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
@@ -14,7 +15,6 @@ import io.swarm4j.node.internal.pki.MissingKeys;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.RaftPeerAuthorizer;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
@@ -282,10 +282,10 @@ public final class ManagerGroup {
     log.remove(manager.toString())
         .whenComplete(
             (gone, failure) -> {
-              if (failure == null || GrpcErrors.unwrap(failure) instanceof NotFoundException) {
+              if (failure == null || Waiting.cause(failure) instanceof NotFoundException) {
                 done.complete(null);
               } else {
-                done.completeExceptionally(GrpcErrors.unwrap(failure));
+                done.completeExceptionally(Waiting.cause(failure));
               }
             });
     return done;

@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.pki;
 
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
@@ -47,7 +47,7 @@ public final class MissingKeys implements Supplier<KeyRing> {
     } catch (CompletionException failed) {
       throw new UnavailableException(
           "data keys that this manager has missed could not be had: "
-              + GrpcErrors.unwrap(failed).getMessage(),
+              + Waiting.cause(failed).getMessage(),
           failed);
     }
   }

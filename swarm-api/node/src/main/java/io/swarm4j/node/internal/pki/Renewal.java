@@ -1,8 +1,8 @@
 package io.swarm4j.node.internal.pki;
 
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.node.internal.rpc.NodeProtocol.RenewRequest;
@@ -112,7 +112,7 @@ public final class Renewal implements AutoCloseable {
                       if (failure == null) {
                         take(pair, certified);
                       } else {
-                        failed(GrpcErrors.unwrap(failure));
+                        failed(Waiting.cause(failure));
                       }
                     }));
   }

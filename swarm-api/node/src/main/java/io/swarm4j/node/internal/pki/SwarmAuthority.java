@@ -1,10 +1,10 @@
 package io.swarm4j.node.internal.pki;
 
 import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.security.CertificateIssuer;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
@@ -86,7 +86,7 @@ public final class SwarmAuthority implements CertificateIssuer {
           .toCompletableFuture()
           .get(ANSWER_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException failed) {
-      Throwable cause = GrpcErrors.unwrap(Objects.requireNonNullElse(failed.getCause(), failed));
+      Throwable cause = Waiting.cause(Objects.requireNonNullElse(failed.getCause(), failed));
       if (cause instanceof SwarmException refusal) {
         throw refusal;
       }

@@ -3,6 +3,7 @@ package io.swarm4j.node.internal.rpc;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditReport.Missing;
 import io.swarm4j.event.AuditReport.Part;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
@@ -57,7 +58,7 @@ public final class AuditCalls {
   }
 
   private static String why(Throwable failure) {
-    Throwable cause = GrpcErrors.unwrap(failure);
+    Throwable cause = Waiting.cause(failure);
     Throwable told = cause instanceof Refusal refusal ? refusal.toException() : cause;
     return String.valueOf(told.getMessage());
   }

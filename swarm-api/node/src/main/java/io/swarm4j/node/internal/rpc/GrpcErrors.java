@@ -2,6 +2,7 @@ package io.swarm4j.node.internal.rpc;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
@@ -11,7 +12,6 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.security.cert.CertificateException;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the typed exceptions to gRPC statuses, and back. */
@@ -20,7 +20,7 @@ public final class GrpcErrors {
 
   /** What a call that failed with {@code failure} is answered. */
   static Status of(Throwable failure) {
-    Throwable cause = unwrap(failure);
+    Throwable cause = Waiting.cause(failure);
     return status(cause).withDescription(String.valueOf(cause.getMessage())).withCause(cause);
   }
 
@@ -108,14 +108,6 @@ public final class GrpcErrors {
       root = root.getCause();
     }
     return root;
-  }
-
-  public static Throwable unwrap(Throwable failure) {
-    Throwable cause = failure;
-    while (cause instanceof CompletionException && cause.getCause() != null) {
-      cause = cause.getCause();
-    }
-    return cause;
   }
 
   /** Trailers that lead to the leader. */

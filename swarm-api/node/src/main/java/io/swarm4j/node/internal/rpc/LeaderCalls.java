@@ -1,6 +1,7 @@
 package io.swarm4j.node.internal.rpc;
 
 import io.grpc.MethodDescriptor;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.time.Chance;
@@ -176,7 +177,7 @@ public final class LeaderCalls implements AutoCloseable {
       if (value != null) {
         managers.leads(asked.toString());
         answer.complete(value);
-      } else if (GrpcErrors.unwrap(java.util.Objects.requireNonNull(failure))
+      } else if (Waiting.cause(java.util.Objects.requireNonNull(failure))
           instanceof Refusal refusal) {
         last = refusal;
         hope |= !refusal.isUseless();

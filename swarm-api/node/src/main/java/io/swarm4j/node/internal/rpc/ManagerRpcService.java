@@ -7,6 +7,7 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
@@ -151,7 +152,7 @@ public record ManagerRpcService(
 
   /** It was demoted while it was added. */
   private void takeOutAgain(NodeId caller, @Nullable Throwable failure) {
-    if (failure != null && GrpcErrors.unwrap(failure) instanceof PermissionDeniedException) {
+    if (failure != null && Waiting.cause(failure) instanceof PermissionDeniedException) {
       group.remove(caller);
     }
   }
