@@ -81,9 +81,9 @@ class LeaderChangesTest {
     try (Socket kept = new Socket("127.0.0.1", port)) {
       assertThat(echoes(kept)).isTrue();
 
-      while (leads(first, others.get(0))) {
+      do {
         giveUpLeadership(first);
-      }
+      } while (!isReplaced(first, others.get(0)));
 
       assertThat(echoes(kept)).as("a connection from before").isTrue();
       try (Socket fresh = new Socket("127.0.0.1", port)) {
@@ -92,8 +92,14 @@ class LeaderChangesTest {
     }
   }
 
-  private static boolean leads(SwarmNode manager, SwarmNode seenBy) {
-    return seenBy.swarm().view().node(manager.id()).manager().leader();
+  /**
+   * Waits for longer than an election takes: a leader that steps down right after it was elected
+   * wins again, because the timers of its followers have just begun.
+   */
+  private static boolean isReplaced(SwarmNode manager, SwarmNode seenBy) {
+    return seenBy
+        .swarm()
+        .await(view -> !view.node(manager.id()).manager().leader(), Duration.ofSeconds(5));
   }
 
   /** By a change that is too large for the log. */
