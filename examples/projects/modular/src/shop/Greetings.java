@@ -26,7 +26,7 @@ final class Greetings {
     List<String> greetings = new ArrayList<>();
     try (Swarm swarm = Swarm.builder().managers(1).workers(2).image("hello", hello).start()) {
       swarm.services().create(web);
-      swarm.services().await("web", Duration.ofSeconds(30));
+      swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       for (String node : swarm.nodeAddresses().values()) {
         try (Socket client = new Socket(node, port)) {
           greetings.add(new String(client.getInputStream().readAllBytes(), UTF_8));

@@ -45,12 +45,13 @@ class AvailabilityTest {
       String planned = take();
 
       swarm.nodes().apply(plan); // a ConflictException if the node has changed since
-      swarm.nodes().awaitDrained("w1", Duration.ofSeconds(8));
+      boolean empty = swarm.nodes().awaitDrained("w1", Duration.ofSeconds(8)); // false here
       DrainProgress drain = swarm.nodes().drainProgress("w1").orElseThrow();
       print(drain.left() + " of " + drain.tasks() + " tasks have left w1");
       drain.remaining().forEach(this::print);
       String progress = take();
 
+      assertThat(empty).isFalse();
       assertThat(Files.readString(Path.of("../docs/availability.md")))
           .contains("```\n" + planned + "```\n")
           .contains("```\n" + progress + "```\n");

@@ -231,12 +231,13 @@ class EmbeddingTest {
       long before = swarm.view().revision();
 
       swarm.as("ann", () -> swarm.nodes().drain(node, Duration.ofMinutes(5)));
-      swarm.nodes().awaitDrained(node, Duration.ofSeconds(30));
+      boolean drained = swarm.nodes().awaitDrained(node, Duration.ofSeconds(30));
       swarm.services().awaitConverged("web", Duration.ofSeconds(30));
       swarm.history().ofTask("web.1").forEach(this::print);
       swarm.history().between(before, swarm.view().revision()).forEach(this::print);
       print(swarm.nodes().explain(node));
 
+      assertThat(drained).isTrue();
       String other = node.equals("w1") ? "w2" : "w1";
       assertThat(printed)
           .contains(

@@ -52,8 +52,10 @@ public interface Jobs {
    *
    * @return the run; it has not ended yet if the timeout was too short
    */
+  @CheckReturnValue
   JobRun await(String job, int iteration, Duration timeout);
 
   /** Asynchronous version of {@link #await}. */
+  @CheckReturnValue
   CompletionStage<JobRun> awaitAsync(String job, int iteration, Duration timeout);
 }

@@ -85,11 +85,13 @@ public interface Nodes {
    *
    * @return whether they did; false also if the drain was taken back
    */
+  @CheckReturnValue
   default boolean awaitDrained(String node, Duration timeout) {
     throw new UnsupportedOperationException("awaitDrained");
   }
 
   /** Asynchronous version of {@link #awaitDrained}. */
+  @CheckReturnValue
   default CompletionStage<Boolean> awaitDrainedAsync(String node, Duration timeout) {
     throw new UnsupportedOperationException("awaitDrainedAsync");
   }

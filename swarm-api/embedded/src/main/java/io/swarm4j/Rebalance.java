@@ -58,9 +58,11 @@ public interface Rebalance {
    *
    * @return whether it ended in time
    */
+  @CheckReturnValue
   boolean await(Duration timeout);
 
   /** Asynchronous version of {@link #await}. */
+  @CheckReturnValue
   default CompletionStage<Boolean> awaitAsync(Duration timeout) {
     throw new UnsupportedOperationException("awaitAsync");
   }

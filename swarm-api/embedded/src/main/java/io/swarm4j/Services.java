@@ -196,9 +196,11 @@ public interface Services {
    * @throws io.swarm4j.model.UnavailableException if the swarm is closed, also while this method
    *     waits
    */
+  @CheckReturnValue
   Convergence await(String service, Duration timeout);
 
   /** Asynchronous version of {@link #await}. */
+  @CheckReturnValue
   CompletionStage<Convergence> awaitAsync(String service, Duration timeout);
 
   /**
@@ -206,11 +208,13 @@ public interface Services {
    *
    * @param steady how long all tasks have to run; zero returns as soon as they run
    */
+  @CheckReturnValue
   default Convergence await(String service, Duration timeout, Duration steady) {
     return await(service, timeout);
   }
 
   /** Asynchronous version of {@link #await(String, Duration, Duration)}. */
+  @CheckReturnValue
   default CompletionStage<Convergence> awaitAsync(
       String service, Duration timeout, Duration steady) {
     return awaitAsync(service, timeout);

@@ -74,9 +74,11 @@ public interface Stacks {
   List<Task> tasks(String name);
 
   /** Waits until all services of a stack are what their specs say, or cannot become so. */
+  @CheckReturnValue
   StackConvergence await(String name, Duration timeout);
 
   /** Asynchronous version of {@link #await}. */
+  @CheckReturnValue
   CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout);
 
   /**

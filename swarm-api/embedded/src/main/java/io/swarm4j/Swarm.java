@@ -313,11 +313,13 @@ public final class Swarm implements AutoCloseable {
    *
    * @return whether it did in time
    */
+  @CheckReturnValue
   public boolean await(Predicate<View> condition, Duration timeout) {
     return engine.watches().await(condition, timeout);
   }
 
   /** Asynchronous version of {@link #await}. */
+  @CheckReturnValue
   public CompletionStage<Boolean> awaitAsync(Predicate<View> condition, Duration timeout) {
     return engine.watches().awaitAsync(condition, timeout);
   }

@@ -178,8 +178,12 @@ class ConvergenceRulesTest {
 
     swarm.nodes().halt("w1");
     sim.cluster().powerOn("w1");
-    sim.cluster()
-        .await(() -> swarm.view().node(node).status().state() == NodeState.READY, ofSeconds(10));
+    assertThat(
+            sim.cluster()
+                .await(
+                    () -> swarm.view().node(node).status().state() == NodeState.READY,
+                    ofSeconds(10)))
+        .isTrue();
 
     assertThat(services.health("web").ready()).isEqualTo(4);
     assertConvergesTo(5);

@@ -140,10 +140,12 @@ class LimitsTest {
         .services()
         .create(with(WEB.task().container().withEnv(map(25, onSecond))).withReplicas(2));
 
-    swarm.await(
-        view -> view.tasks().stream().anyMatch(task -> task.state() == TaskState.REJECTED),
-        Duration.ofMinutes(1));
+    boolean rejected =
+        swarm.await(
+            view -> view.tasks().stream().anyMatch(task -> task.state() == TaskState.REJECTED),
+            Duration.ofMinutes(1));
 
+    assertThat(rejected).isTrue();
     assertThat(swarm.tasks().list())
         .filteredOn(task -> task.state() == TaskState.REJECTED)
         .isNotEmpty()

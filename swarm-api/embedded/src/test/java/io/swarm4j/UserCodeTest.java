@@ -144,8 +144,8 @@ class UserCodeTest {
             () -> swarm.configs().create(APP),
             () -> swarm.configs().createAsync(APP).toCompletableFuture().join(),
             () -> swarm.services().scale("web", 5),
-            () -> swarm.services().await("web", LONG),
-            () -> swarm.await(view -> false, LONG),
+            () -> assertThat(swarm.services().await("web", LONG)).isNotNull(),
+            () -> assertThat(swarm.await(view -> false, LONG)).isFalse(),
             () -> swarm.nodes().halt("w1"));
 
     for (Runnable call : calls) {

@@ -319,6 +319,7 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /** Lets time pass until a condition holds; whether it came to hold in time. */
+  @CheckReturnValue
   public boolean await(BooleanSupplier condition, Duration limit) {
     return time.runUntil(condition, limit);
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.examples.bench;
 
+import io.swarm4j.Convergence;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ServiceSpec;
 import java.time.Duration;
@@ -14,7 +15,10 @@ final class FirstTask {
   public static void main(String[] args) {
     try (Swarm swarm = Swarm.builder().image("idle", task -> task.awaitStop()).start()) {
       swarm.services().create(ServiceSpec.of("web", "idle"));
-      swarm.services().await("web", Duration.ofSeconds(30), Duration.ZERO);
+      Convergence outcome = swarm.services().await("web", Duration.ofSeconds(30), Duration.ZERO);
+      if (!(outcome instanceof Convergence.Converged)) {
+        throw new IllegalStateException("the first task does not run: " + outcome);
+      }
       Duration used = ProcessHandle.current().info().totalCpuDuration().orElseThrow();
       System.out.println(ANSWER + used.toMillis());
     }

@@ -34,7 +34,7 @@ class InvariantsTest {
               Runnable::run,
               Invariants.watcher(Invariants.ofCore(), breaches::add));
       Users.create(cluster, ServiceSpec.of("web", "nginx"));
-      cluster.await(() -> cluster.runningTasks() == 1, Duration.ofMinutes(1));
+      assertThat(cluster.await(() -> cluster.runningTasks() == 1, Duration.ofMinutes(1))).isTrue();
       assertThat(breaches).isEmpty();
 
       Task task = cluster.view().tasks().get(0);

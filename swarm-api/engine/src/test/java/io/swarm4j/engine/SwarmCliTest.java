@@ -251,7 +251,7 @@ class SwarmCliTest {
   private void awaitFiles(Machine manager, boolean locked) {
     Path clear = folder.resolve("m1/raft/data-keys.key");
     for (int i = 0; i < 600 && clear.toFile().exists() == locked; i++) {
-      manager.node.swarm().await(view -> false, Duration.ofMillis(100));
+      assertThat(manager.node.swarm().await(view -> false, Duration.ofMillis(100))).isFalse();
     }
     assertThat(clear.toFile().exists()).isNotEqualTo(locked);
   }

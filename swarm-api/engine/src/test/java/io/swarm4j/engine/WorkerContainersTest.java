@@ -127,14 +127,16 @@ class WorkerContainersTest {
     String first = containers().at("/0/Id").asText();
 
     requests.post("/containers/" + first + "/kill", "");
-    worker
-        .local()
-        .await(
-            view ->
-                view.tasks().stream().filter(t -> t.state() == TaskState.RUNNING).count() == 1
-                    && view.tasks().size() == 2,
-            LIMIT);
+    boolean replaced =
+        worker
+            .local()
+            .await(
+                view ->
+                    view.tasks().stream().filter(t -> t.state() == TaskState.RUNNING).count() == 1
+                        && view.tasks().size() == 2,
+                LIMIT);
 
+    assertThat(replaced).isTrue();
     assertThat(containers()).hasSize(1);
     assertThat(containers().at("/0/Id").asText()).isNotEqualTo(first);
     manager.swarm().services().remove("web");

@@ -292,7 +292,7 @@ class SwarmNodeTest {
   /** The disk follows the state, a little later. */
   private static void awaitLocked(SwarmNode manager, Path log) {
     for (int i = 0; i < 600 && !KeyVault.isLocked(log); i++) {
-      manager.swarm().await(view -> false, Duration.ofMillis(100));
+      assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100))).isFalse();
     }
     assertThat(KeyVault.isLocked(log)).isTrue();
   }

@@ -26,12 +26,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates and uses the placeholder tasks that hold the addresses of standalone containers; see
  * {@link Guests}.
  */
 public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerAttachments.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration RELEASE = Duration.ofSeconds(5);
 
@@ -66,8 +69,8 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   Task awaitAddresses(ServiceId service) {
     sweep.get(); // from now on
     Swarm swarm = access.local();
-    swarm.await(view -> decided(view, service) != null, PATIENCE);
-    Task task = decided(swarm.view(), service);
+    boolean inTime = swarm.await(view -> decided(view, service) != null, PATIENCE);
+    Task task = inTime ? decided(swarm.view(), service) : null;
     if (task == null || task.state() != TaskState.RUNNING) {
       throw new SwarmException(
           "the container gets no address on its networks: "
@@ -154,8 +157,9 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   /** Waits until the addresses of a task that has ended are free, if a manager can free them. */
   void awaitRelease(TaskId task) {
     sweep.get();
-    if (!access.seat().isLeaderless()) {
-      access.local().await(view -> view.task(task) == null, RELEASE);
+    if (!access.seat().isLeaderless()
+        && !access.local().await(view -> view.task(task) == null, RELEASE)) {
+      LOG.debug("task={} still holds its addresses after {}", task, RELEASE);
     }
   }
 }

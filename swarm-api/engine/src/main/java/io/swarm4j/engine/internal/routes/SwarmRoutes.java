@@ -29,9 +29,12 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves {@code /swarm}. */
 public final class SwarmRoutes {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmRoutes.class);
   private static final Duration READY_WITHIN = Duration.ofSeconds(5);
 
   private final Access access;
@@ -133,10 +136,12 @@ public final class SwarmRoutes {
   /** Clients take the first node of a new swarm to be ready once it is there. */
   private void awaitReady() {
     Swarm swarm = access.seat().swarm();
-    if (swarm != null) {
-      swarm.await(
-          view -> view.nodes().stream().allMatch(node -> node.status().state() == NodeState.READY),
-          READY_WITHIN);
+    if (swarm != null
+        && !swarm.await(
+            view ->
+                view.nodes().stream().allMatch(node -> node.status().state() == NodeState.READY),
+            READY_WITHIN)) {
+      LOG.debug("the first node is not ready after {}", READY_WITHIN);
     }
   }
 
@@ -151,7 +156,9 @@ public final class SwarmRoutes {
     Swarm swarm = seat.local();
     if (swarm != null) {
       String self = seat.nodeId();
-      swarm.await(view -> isReady(view, self), READY_WITHIN);
+      if (!swarm.await(view -> isReady(view, self), READY_WITHIN)) {
+        LOG.debug("node={} has joined, but is not ready after {}", self, READY_WITHIN);
+      }
     }
     return Answers.done();
   }

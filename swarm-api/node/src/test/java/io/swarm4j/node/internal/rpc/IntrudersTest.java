@@ -375,7 +375,8 @@ class IntrudersTest {
               try {
                 for (int i = 0; i < 600; i++) {
                   drip.write(record[i % record.length]);
-                  manager.swarm().await(view -> false, Duration.ofMillis(100));
+                  assertThat(manager.swarm().await(view -> false, Duration.ofMillis(100)))
+                      .isFalse();
                 }
               } catch (IOException hungUp) {
                 return;
