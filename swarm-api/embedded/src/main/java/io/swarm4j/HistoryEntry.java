@@ -18,7 +18,7 @@ import java.util.List;
  * @param text what happened, in words
  * @param cause why; empty if there is nothing to say
  * @param actor who did it: a user, a node, or a part of the engine such as {@code scheduler}; empty
- *     if nobody is named
+ *     if no actor is named
  */
 public record HistoryEntry(
     long revision,

@@ -289,7 +289,7 @@ public final class Swarm implements AutoCloseable {
 
   /**
    * Watches what happens from now on. If events are no longer to be had, as when this manager has
-   * caught up from a snapshot, that is logged, and the watch goes on with later ones.
+   * caught up from a snapshot, that is logged, and the watch continues with later ones.
    *
    * @param listener called in order on a thread of the swarm; a slow one delays only itself
    * @return ends the watch

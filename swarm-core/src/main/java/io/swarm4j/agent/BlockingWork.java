@@ -134,8 +134,8 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   /**
-   * The outcome of {@code work}; fails if this is closed. Whoever completes it from outside has the
-   * work interrupted.
+   * The outcome of {@code work}; fails if this is closed. Completing it from outside interrupts the
+   * work.
    */
   public <T> CompletableFuture<T> callUntilDone(Callable<T> work) {
     CompletableFuture<T> own = new CompletableFuture<>();

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * What runs one task, in whichever way: a container, a process, a piece of Java code.
  *
  * <p>The agent calls {@link #prepare}, {@link #start}, then waits for {@link #exit}; {@link #stop}
- * and {@link #remove} may come at any time, also while an earlier call goes on. Thread-safe; no
- * method blocks. Stages fail with {@link TaskFailure}.
+ * and {@link #remove} may come at any time, also while an earlier call is in progress. Thread-safe;
+ * no method blocks. Stages fail with {@link TaskFailure}.
  */
 public interface Container {
 
@@ -74,8 +74,8 @@ public interface Container {
   default void onAddress(Consumer<Ip> listener) {}
 
   /**
-   * Hears, on any thread, of a program that others stop and start while its task goes on: its exit
-   * code while it stands still, and null once it runs again.
+   * Hears, on any thread, of a program that others stop and start while its task continues: its
+   * exit code while it stands still, and null once it runs again.
    */
   default void onStandstill(Consumer<@Nullable Integer> listener) {}
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One health check of a task, probed as Docker does: first after one interval, healthy on the first
  * success, unhealthy after {@code retries} failures in a row; failures during the start period do
- * not count until a probe has succeeded. It goes on until it is closed.
+ * not count until a probe has succeeded. It runs until it is closed.
  *
  * <p>One probe at a time: a runtime that does not answer gets no further ones, and each that is due
  * has failed.

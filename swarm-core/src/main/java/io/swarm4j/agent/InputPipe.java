@@ -99,7 +99,7 @@ public final class InputPipe extends InputStream {
     }
   }
 
-  /** Nobody reads any more. */
+  /** The reader has stopped reading. */
   @Override
   public void close() {
     synchronized (lock) {

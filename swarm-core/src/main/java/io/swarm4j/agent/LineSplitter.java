@@ -16,7 +16,7 @@ public final class LineSplitter extends OutputStream {
   /** Bytes of the longest line that stays whole. */
   public static final int LONGEST_LINE = 1 << 20;
 
-  /** What follows on a piece whose line goes on. */
+  /** What follows on a piece whose line continues. */
   public static final String GOES_ON = "…";
 
   private static final int LONGEST_CHARACTER = 4;
@@ -67,7 +67,7 @@ public final class LineSplitter extends OutputStream {
       end--;
     }
     if (end > 0 && (all[end - 1] & 0x80) != 0) {
-      end--; // the first byte of a character that goes on, or may do so
+      end--; // the first byte of a character that continues, or may do so
     }
     unfinished = new ByteArrayOutputStream();
     unfinished.write(all, 0, end);

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface NameResolver {
 
   /**
-   * The addresses behind {@code name}, as seen from {@code networks}; empty if nobody there has
+   * The addresses behind {@code name}, as seen from {@code networks}; empty if nothing there has
    * that name. For threads of tasks: it may wait for a manager's answer.
    *
    * @param name such as {@code customer}, {@code tasks.customer} or {@code 2.customer}
@@ -32,6 +32,6 @@ public interface NameResolver {
     return null;
   }
 
-  /** Knows nobody. */
+  /** Resolves no name. */
   NameResolver NONE = (name, networks) -> List.of();
 }

@@ -23,7 +23,7 @@ public final class NetProbe {
 
   private NetProbe() {}
 
-  /** Whether somebody accepts a connection. */
+  /** Whether a server accepts a connection. */
   public static ProbeResult tcp(InetAddress address, int port, Duration timeout) {
     try (Socket socket = connect(address, port, timeout)) {
       return new ProbeResult(true, 0, "connected to " + socket.getRemoteSocketAddress());
@@ -50,7 +50,7 @@ public final class NetProbe {
     }
   }
 
-  /** The first line, or as much of it as a status line can be long: nobody knows who answers. */
+  /** The first line, or as much of it as a status line can be long: the server is not trusted. */
   private static String firstLine(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
     for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LONGEST_LINE; c = in.read()) {

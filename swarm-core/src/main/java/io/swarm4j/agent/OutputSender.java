@@ -99,7 +99,7 @@ final class OutputSender<T> {
     }
   }
 
-  /** Drops what waits; nobody has to wait any more. Idempotent. */
+  /** Drops what waits; no writer has to wait any more. Idempotent. */
   void close() {
     lock.lock();
     try {

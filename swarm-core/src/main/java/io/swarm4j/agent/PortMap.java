@@ -32,7 +32,7 @@ public final class PortMap {
     return MACHINE;
   }
 
-  /** Where a port of a task or service is reached; null if nobody listens on it. */
+  /** Where a port of a task or service is reached; null if nothing listens on it. */
   public @Nullable InetSocketAddress find(Ip address, int port) {
     Place place = new Place(address, port);
     Integer found = ofTasks.getOrDefault(place, ofServices.get(place));

@@ -55,7 +55,7 @@ public abstract class SteppedContainer implements Container {
     this.loop = loop;
   }
 
-  /** Goes on from where an earlier life was: it has started. Before anybody else knows of this. */
+  /** Resumes from where an earlier life was: it has started. Before anybody else knows of this. */
   protected final void resume(ContainerStatus status) {
     prepareAsked = true;
     startAsked = true;
@@ -68,7 +68,7 @@ public abstract class SteppedContainer implements Container {
   /** Sets up what the start needs; called once. */
   protected abstract CompletionStage<Void> doPrepare();
 
-  /** A preparation that goes on is not wanted any more; it may be cut short. */
+  /** A preparation in progress is not wanted any more; it may be cut short. */
   protected void abandonPreparation() {}
 
   /** Starts; called once, after a successful preparation and never after a stop. */

@@ -52,7 +52,7 @@ public final class TaskAddresses {
    * Where the task reaches {@code port} of one of {@code addresses}.
    *
    * @param addresses what {@link #resolve} has found
-   * @throws ConnectException if nobody in the swarm listens there, as far as that is known
+   * @throws ConnectException if nothing in the swarm listens there, as far as that is known
    */
   public static InetSocketAddress reach(TaskContext context, List<InetAddress> addresses, int port)
       throws ConnectException {
@@ -86,7 +86,7 @@ public final class TaskAddresses {
    * The addresses behind {@code host} as the task sees them: names of the swarm first, then {@code
    * localhost}, which is the task itself, and literal addresses.
    *
-   * @throws UnknownHostException if nobody has that name
+   * @throws UnknownHostException if the name is unknown
    */
   public static List<InetAddress> resolve(TaskContext context, String host)
       throws UnknownHostException {

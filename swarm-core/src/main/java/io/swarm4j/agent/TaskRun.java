@@ -407,7 +407,9 @@ final class TaskRun {
                 reason));
   }
 
-  /** How long it may go on while the node hears of no manager; null if that does not matter. */
+  /**
+   * How long it may keep running while the node hears of no manager; null if that does not matter.
+   */
   @Nullable Duration isolationLimit() {
     if (assignment == null || container == null || stopping || status.state().isTerminal()) {
       return null;
@@ -481,7 +483,7 @@ final class TaskRun {
         assignment.task().status().reason(), new Reason.Stopped("desired"));
   }
 
-  /** Goes on, on the loop, once a container is stopped, in good order or not. */
+  /** Continues on the loop once a container is stopped, in good order or not. */
   private void stopped(CompletionStage<Void> stop, Runnable next) {
     stop.whenComplete(
         (done, failure) ->
@@ -554,7 +556,7 @@ final class TaskRun {
     return redactor.hideVariables(filledIn).redact(reported);
   }
 
-  /** Goes on, on the loop, with what a stage brings; at once if it is there already. */
+  /** Continues on the loop with what a stage brings; at once if it is there already. */
   private <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
     stage.whenComplete(
         (value, failure) -> {

@@ -196,7 +196,7 @@ public final class Dispatcher implements Reconciler {
                 peer.out.accept(new ToNode.Refused(failure == null ? unfit.why() : NOT_LEADING)));
   }
 
-  /** A node that is unreachable for long goes on being so, for the reason that it tells now. */
+  /** A node that is unreachable for long stays so, for the reason that it tells now. */
   private void markUnfit(Transaction tx, NodeId id, String why) {
     Node node = tx.node(id);
     if (node == null || sessions.containsKey(id) || registering.containsKey(id)) {

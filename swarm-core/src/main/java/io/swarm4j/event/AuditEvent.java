@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody did, or tried to do, that leaves no trace in the swarm's state. */
+/** What a user did, or tried to do, that leaves no trace in the swarm's state. */
 public sealed interface AuditEvent {
 
   /** When. */
@@ -47,7 +47,7 @@ public sealed interface AuditEvent {
     }
   }
 
-  /** Somebody has connected to a task. */
+  /** A user has connected to a task. */
   record AttachStarted(
       Instant at, String actor, TaskId task, String taskName, long session, boolean stdin)
       implements AuditEvent {}

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last things that somebody did, in the memory of the manager through which they did it; who
- * wants to keep them all listens. Thread-safe.
+ * The last things that users did, in the memory of the manager through which they did it; to keep
+ * them all, add a listener. Thread-safe.
  */
 public final class AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
@@ -70,7 +70,7 @@ public final class AuditTrail {
   /**
    * Has all further events told.
    *
-   * @param listener called on the thread of whoever acts; must not block
+   * @param listener called on the acting thread; must not block
    * @return ends that
    */
   public AutoCloseable listen(Consumer<AuditEvent> listener) {

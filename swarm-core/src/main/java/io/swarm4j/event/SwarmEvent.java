@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Something that happened, once it is committed.
  *
- * <p>Events follow from committed changes and nothing else, so that whoever watches from a revision
- * sees the same ones. The text form of an event, which is likely to be logged, has only the values
- * that are known to be harmless.
+ * <p>Events follow from committed changes and nothing else, so that every watcher that starts at a
+ * revision sees the same ones. The text form of an event, which is likely to be logged, has only
+ * the values that are known to be harmless.
  */
 public sealed interface SwarmEvent {
 

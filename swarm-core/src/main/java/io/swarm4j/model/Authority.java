@@ -59,7 +59,7 @@ public record Authority(
    * What admits new nodes.
    *
    * @param role the role that they get
-   * @param secret 16 bytes that nobody can guess
+   * @param secret 16 unpredictable bytes
    * @param expires from when on it is void; null if it does not expire
    * @param singleUse whether it is void once a node was admitted
    */

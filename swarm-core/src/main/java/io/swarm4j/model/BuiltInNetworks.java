@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * {@code none}.
  *
  * <p>They are a matter of each node's runtime alone. The store does not hold them, so that their
- * ids are the same in every swarm. A network that somebody has created under one of these names
- * goes before them.
+ * ids are the same in every swarm. A network that a user has created under one of these names goes
+ * before them.
  */
 public final class BuiltInNetworks {
   private static final Map<String, Network> BY_NAME =

@@ -9,7 +9,7 @@ public final class ContainerHostName {
 
   /**
    * An engine makes the part before a dot a name of the container's own address, which would hide
-   * the service of that name: names that nobody chose are therefore without dots.
+   * the service of that name: default names are therefore without dots.
    *
    * @param chosen whether the spec has the name
    */

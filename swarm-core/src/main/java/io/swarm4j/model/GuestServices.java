@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services that stand for a container which somebody has made on the engine of a node. The task of
+ * Services that stand for a container which a user has made on the engine of a node. The task of
  * such a service holds the container's addresses. The swarm can neither move nor end the container,
  * so the task stays whatever happens to the node, short of its removal.
  */

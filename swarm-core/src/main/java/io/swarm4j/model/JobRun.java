@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * @param firstSlot number of its first slot, for jobs that are not bound to nodes
  * @param due when the schedule wanted it; null if it was not started by a schedule
  * @param startedAt when it was started
- * @param endedAt when it ended; null while it goes on
+ * @param endedAt when it ended; null while it is active
  * @param state how far it is
  * @param message the same in words
  * @param parameters what it was given, without defaults
  * @param reachesLaterNodes whether nodes that join after its end run it, too, if it is to run on
- *     all; false if it goes on, or version 0.1.0 ended it
+ *     all; false if it is active, or version 0.1.0 ended it
  */
 @RecordBuilder
 public record JobRun(
@@ -34,7 +34,7 @@ public record JobRun(
     boolean reachesLaterNodes)
     implements JobRunBuilder.With {
 
-  /** A run that goes on, or reaches no later nodes. */
+  /** A run that is active, or reaches no later nodes. */
   public JobRun(
       int iteration,
       long specVersion,
@@ -64,7 +64,7 @@ public record JobRun(
 
   /** How far a run is. */
   public enum State {
-    /** It goes on. */
+    /** It is in progress. */
     RUNNING,
     /** All that had to complete has completed. */
     COMPLETED,
@@ -74,11 +74,11 @@ public record JobRun(
     TIMED_OUT,
     /** It was ended on request, or to make room for another run. */
     CANCELLED,
-    /** It was due, but did not start since another one was going on. */
+    /** It was due, but did not start since another one was active. */
     SKIPPED
   }
 
-  /** Whether it goes on. */
+  /** Whether it is in progress. */
   public boolean isActive() {
     return state == State.RUNNING;
   }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastExecution when that was; the time at which the job was created if there was none
  * @param specVersion version of the spec that was last taken notice of
  * @param scheduledUpTo up to when due times of the schedule are dealt with; null without schedule
- * @param waiting due times that are to be made up for once the run that goes on has ended
+ * @param waiting due times that are to be made up for once the active run has ended
  * @param runs the last runs, newest first
  */
 public record JobStatus(
@@ -28,7 +28,7 @@ public record JobStatus(
     runs = Copies.list(runs);
   }
 
-  /** The runs that go on, newest first. */
+  /** The active runs, newest first. */
   public List<JobRun> active() {
     return runs.stream().filter(JobRun::isActive).toList();
   }

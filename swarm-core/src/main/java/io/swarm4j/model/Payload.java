@@ -21,7 +21,9 @@ public record Payload(byte[] bytes) {
     return bytes.clone();
   }
 
-  /** As many bytes, all of them 0: for whoever may know that there is something, but not what. */
+  /**
+   * As many bytes, all of them 0: for a reader that may know that there is something, but not what.
+   */
   public Payload masked() {
     return new Payload(new byte[bytes.length]);
   }

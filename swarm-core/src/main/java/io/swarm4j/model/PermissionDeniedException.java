@@ -1,6 +1,6 @@
 package io.swarm4j.model;
 
-/** Whoever asks may not do that. */
+/** The caller is not permitted to perform the operation. */
 public class PermissionDeniedException extends SwarmException {
   private static final long serialVersionUID = 1L;
 

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * @param fromVersion version of the spec that was in force before
  * @param toVersion version of the spec that was rolled out
  * @param startedAt when it began
- * @param endedAt when it came to its outcome; null while it goes on
+ * @param endedAt when it came to its outcome; null while it is in progress
  * @param outcome what became of it
- * @param cause why it was paused or failed; of a rollback that goes on or ended well, why there was
- *     one; empty otherwise
+ * @param cause why it was paused or failed; of a rollback that is in progress or ended well, why
+ *     there was one; empty otherwise
  */
 public record RolloutRecord(
     Kind kind,
@@ -36,11 +36,11 @@ public record RolloutRecord(
 
   /** What became of a roll-out. */
   public enum Outcome {
-    /** It goes on. */
+    /** It is in progress. */
     UNDER_WAY,
     /** All tasks run the new spec. */
     COMPLETED,
-    /** It failed and waits for somebody to decide. */
+    /** It failed and waits for a user to decide. */
     PAUSED,
     /** It failed, and the spec before was brought back. */
     FAILED,
@@ -53,7 +53,7 @@ public record RolloutRecord(
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, at, newOutcome, newCause);
   }
 
-  /** The same, going on after a pause. */
+  /** The same, resumed after a pause. */
   public RolloutRecord resumed() {
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, null, Outcome.UNDER_WAY, "");
   }

@@ -21,7 +21,7 @@ public record Secret(SecretId id, Meta meta, SecretSpec spec, int version)
     return new Secret(id, meta, newSpec, version);
   }
 
-  /** The same for whoever may know that there is a secret, but not what it is. */
+  /** The same for a reader that may know that there is a secret, but not what it is. */
   public Secret masked() {
     return withSpec(
         new SecretSpec(spec.name(), spec.labels(), spec.data().masked(), spec.templated()));

@@ -5,12 +5,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task has left on a node that could not be removed yet; the node goes on trying, ever less
+ * What a task has left on a node that could not be removed yet; the node keeps trying, ever less
  * often.
  *
  * @param task whose it was; null if that cannot be told
  * @param name of what is left, such as that of a container
- * @param detail why the last attempt failed, in the words of whoever refused it
+ * @param detail why the last attempt failed, in the words of the component that refused it
  * @param attempts how many failed so far, 1 or more
  * @param since when the first one failed
  */

@@ -52,8 +52,8 @@ public record TaskStatus(
   }
 
   /**
-   * The status of a task that its managers brought further; a wait for its turn in the slot goes
-   * on.
+   * The status of a task that its managers brought further; a wait for its turn in the slot
+   * continues.
    */
   public TaskStatus advance(TaskState newState, Instant newAt, String newMessage) {
     Reason kept = reason != null && reason.isHold() ? reason : null;

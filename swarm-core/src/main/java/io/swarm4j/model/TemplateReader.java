@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the text of a {@link Template} into its parts, and goes on after mistakes. */
+/** Cuts the text of a {@link Template} into its parts, and continues after errors. */
 final class TemplateReader {
   private static final int LONGEST_SHOWN = 40;
   private static final int DEEPEST = 100;

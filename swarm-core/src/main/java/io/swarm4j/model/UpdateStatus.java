@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state its state
  * @param startedAt when it began
- * @param completedAt when it ended; null while it goes on
+ * @param completedAt when it ended; null while it is in progress
  * @param message text as in Docker
  */
 public record UpdateStatus(

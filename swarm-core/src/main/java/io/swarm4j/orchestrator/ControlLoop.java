@@ -181,7 +181,7 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  /** Lets each stage see what it has not seen, until nobody writes any more. */
+  /** Lets each stage see what it has not seen, until none writes any more. */
   private void followUp(StoreTransaction tx) {
     int read = 0;
     for (int round = 0; round < MOST_ROUNDS; round++) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Tells whether services are as far as those want them that depend on them.
  *
  * <p>A service has started or is healthy as soon as one of its tasks is; it has completed when all
- * of its tasks have. Nobody waits for a service that wants no tasks.
+ * of its tasks have. No service waits for a service that wants no tasks.
  */
 final class Dependencies {
   private Dependencies() {}
@@ -94,8 +94,8 @@ final class Dependencies {
   }
 
   /**
-   * Whether a removed service must go on because removed services whose tasks still run asked to
-   * end before it.
+   * Whether a removed service must keep running because removed services whose tasks still run
+   * asked to end before it.
    */
   static boolean isHeldByDependents(State state, Service service) {
     for (Service dependent : state.services()) {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Starts runs of jobs when their schedule wants it, and ends those that take too long.
  *
  * <p>A due time that the swarm notices within one minute is on time; earlier ones were missed, as
- * they are while nobody leads, and the schedule says what becomes of them.
+ * they are while there is no leader, and the schedule says what becomes of them.
  */
 public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);

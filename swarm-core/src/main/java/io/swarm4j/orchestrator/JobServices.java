@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A run of a replicated job has one slot for each completion, and tasks in as many of them at a
  * time as may run at once; a run of a global job has one slot on each node that is ready, active
- * and satisfies the constraints. One that runs at once goes on, though it was over, where a node
+ * and satisfies the constraints. One that runs at once resumes, though it was over, where a node
  * becomes so later. A task that fails is replaced in its slot under the restart policy; a slot that
- * gets no successor has failed for good, and with it the run, once nothing else of it goes on.
+ * gets no successor has failed for good, and with it the run, once nothing else of it is active.
  */
 final class JobServices {
   private static final Reason DONE = new Reason.Stopped("another task has completed its slot");

@@ -27,7 +27,7 @@ public final class JobWrites {
     return status != null ? status : new JobStatus(0, tx.now(), 0, null, List.of(), List.of());
   }
 
-  /** Whether another run may begin beside those that go on. */
+  /** Whether another run may begin beside the active ones. */
   public static boolean mayStart(Service service) {
     return service.job() == null
         || service.job().active().isEmpty()
@@ -40,7 +40,7 @@ public final class JobWrites {
   }
 
   /**
-   * Begins a run, and ends the one that goes on where the job's concurrency says so.
+   * Begins a run, and ends the active one where the job's concurrency says so.
    *
    * @param due when the schedule wanted it; null if no schedule did
    * @return the service as stored
@@ -122,7 +122,7 @@ public final class JobWrites {
     return tx.put(service.withJob(next.withRuns(kept(tx, service, next.runs()))));
   }
 
-  /** Has a run that was over go on; its deadline counts from now. */
+  /** Resumes a run that was over; its deadline counts from now. */
   static Service resume(Transaction tx, Service service, JobRun run) {
     JobStatus status = status(tx, service);
     JobRun again =

@@ -64,7 +64,7 @@ final class LostNodes {
     planned.clear();
   }
 
-  /** Follows tasks on the move; whoever waited for them may move now. */
+  /** Follows tasks on the move; tasks that waited for them may move now. */
   void reconcile(List<Change> changes, Transaction tx) {
     limit = 0;
     if (moving.isEmpty()) {
@@ -216,7 +216,10 @@ final class LostNodes {
     }
   }
 
-  /** Whether the task on the lost node is to go on if the node returns, beside its replacement. */
+  /**
+   * Whether the task on the lost node is to keep running if the node returns, beside its
+   * replacement.
+   */
   static boolean survives(Transaction tx, Service service, NodeId id) {
     Node node = tx.node(id);
     return node != null

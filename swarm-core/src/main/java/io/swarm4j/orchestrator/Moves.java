@@ -324,7 +324,7 @@ final class Moves {
   private static boolean isCalledFor(State state, Service service, Task task, Cause cause) {
     Node node = state.node(Objects.requireNonNull(task.nodeId()));
     if (node == null) {
-      return false; // whoever replaces lost tasks sees to it
+      return false; // the replacement of lost tasks sees to it
     }
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;

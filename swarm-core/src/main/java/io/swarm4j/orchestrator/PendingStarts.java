@@ -299,7 +299,7 @@ final class PendingStarts {
     start.delayPassed = true;
     Task task = starts.get(start.task) == start ? tx.task(start.task) : null;
     if (task != null && task.state().isTerminal()) {
-      overdue.accept(task, tx); // whoever takes its place inherits what it waits for
+      overdue.accept(task, tx); // its replacement inherits what it waits for
     } else if (start.mayGo()) {
       release(start, tx);
     } else if (task != null) {

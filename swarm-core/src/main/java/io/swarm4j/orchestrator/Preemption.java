@@ -182,7 +182,7 @@ public final class Preemption implements Reconciler {
     return task != null && isWaiting(task);
   }
 
-  /** Whether a task will make room soon: on a node that is down, nobody knows when. */
+  /** Whether a task will make room soon: on a node that is down, the time is unknown. */
   private static boolean isEnding(State state, TaskId id) {
     Task task = state.task(id);
     Node node = task == null || task.nodeId() == null ? null : state.node(task.nodeId());

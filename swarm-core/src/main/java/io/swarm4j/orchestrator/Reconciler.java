@@ -8,9 +8,9 @@ import java.util.List;
  * A component of the leader: it looks at what changed and writes what follows.
  *
  * <p>All reconcilers run one after the other on the leader's loop, in one turn that becomes one
- * entry of the log. Each sees every change once, its own included, whoever made it. It must not
- * block, keep a transaction, or ask anybody but its {@link Control} for time and chance. State that
- * it keeps between turns is derived from the store and dropped when leadership ends.
+ * entry of the log. Each sees every change once, its own included, regardless of its author. It
+ * must not block, keep a transaction, or ask anybody but its {@link Control} for time and chance.
+ * State that it keeps between turns is derived from the store and dropped when leadership ends.
  */
 public interface Reconciler {
 

@@ -195,7 +195,7 @@ public final class RestartSupervisor implements Reconciler {
       return null;
     }
     if (Takeovers.isOneOfSeveral(tx, old)) {
-      return null; // the one before it has the slot, and whoever wants it replaced tries again
+      return null; // the one before it has the slot; its replacement is tried again later
     }
     Service service = ServiceWrites.forSuccessorOf(tx, present, old);
     RestartPolicy policy = service.spec().task().effectiveRestart();

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives nodes the role that operators want for them. A new manager gets its role first, then a
  * certificate, and takes part when it asks to; a manager that shall be none is taken out of the
- * group first, and loses its certificate then, so that nobody votes who may not.
+ * group first, and loses its certificate then, so that only managers vote.
  */
 public final class RoleChanges implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChanges.class);

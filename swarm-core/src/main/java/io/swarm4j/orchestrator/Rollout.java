@@ -141,7 +141,7 @@ final class Rollout {
     return rollback == isRollback && OutdatedTasks.isOfSameRelease(spec, present.spec());
   }
 
-  /** Goes on under another policy. */
+  /** Continues under another policy. */
   void follow(Service present, UpdatePolicy newPolicy, UpdateOrder newOrder) {
     boolean otherDeadline =
         !Objects.equals(policy.progressDeadline(), newPolicy.progressDeadline());
@@ -240,7 +240,7 @@ final class Rollout {
     }
   }
 
-  /** Tells of the slots that have no place, as soon as nothing goes on but for them. */
+  /** Tells of the slots that have no place, as soon as only they remain. */
   private void tellWhoWaits(Transaction tx) {
     Set<SlotKey> held = new TreeSet<>();
     if (busy == 0 && !mayStartAnother()) {

@@ -15,7 +15,7 @@ final class RolloutLog {
   private RolloutLog() {}
 
   /**
-   * The service with a record of the roll-out of its present spec, which begins or goes on. One
+   * The service with a record of the roll-out of its present spec, which begins or continues. One
    * that was completed gets another record, for nodes that were paused until then.
    */
   static Service begun(Service service, Instant now, boolean rollback, String why) {

@@ -34,7 +34,7 @@ public final class ServiceWrites {
 
   /**
    * Puts a new spec in force. An equal spec changes nothing, but for a paused roll-out, which it
-   * lets go on, as other policies do.
+   * resumes, as other policies do.
    *
    * @return the service as stored
    */
@@ -69,7 +69,7 @@ public final class ServiceWrites {
         && old.effectiveRollback().equals(now.effectiveRollback());
   }
 
-  /** Whether a roll-out of the service has failed and waits for somebody to decide. */
+  /** Whether a roll-out of the service has failed and waits for a user to decide. */
   public static boolean isPaused(Service service) {
     UpdateStatus status = service.updateStatus();
     return status != null
@@ -106,7 +106,7 @@ public final class ServiceWrites {
         || spec.effectiveRollback().order() == UpdateOrder.START_FIRST;
   }
 
-  /** Whether a task that has ended is not to be replaced until its roll-out goes on. */
+  /** Whether a task that has ended is not to be replaced until its roll-out resumes. */
   static boolean holds(Transaction tx, Service service, Task task) {
     return isPaused(service)
         && rolloutPolicy(service).whilePaused() == WhilePaused.HOLD
@@ -225,7 +225,7 @@ public final class ServiceWrites {
     if (service.previousSpec() == null) {
       return true;
     }
-    if (status == null) { // there was nothing to replace, or nobody has looked yet
+    if (status == null) { // there was nothing to replace, or the updater has not looked yet
       return tx.tasksOf(service.id()).stream()
           .filter(task -> !service.spec().mode().isJob() || !task.state().isTerminal())
           .noneMatch(task -> task.isDesiredAlive() && OutdatedTasks.isOutdated(tx, service, task));

@@ -8,8 +8,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Tasks that do the work of others of their slot: while those are out of reach, and until it turns
- * out which one goes on.
+ * Tasks that do the work of others of their slot: while those are unreachable, and until it turns
+ * out which one keeps running.
  */
 final class StandIns {
   private StandIns() {}
@@ -29,9 +29,9 @@ final class StandIns {
   }
 
   /**
-   * The tasks of a slot that are to end since another one is back in reach: that goes on which is
-   * the oldest of those that are ready or, if none is, the oldest of all. A task that is still out
-   * of reach ends only if it is younger. An older task with an outdated spec ends if it is back
+   * The tasks of a slot that are to end because another one is reachable again. The survivor is the
+   * oldest of those that are ready or, if none is, the oldest of all. A task that is still
+   * unreachable ends only if it is younger. An older task with an outdated spec ends if it is back
    * before it has begun its work.
    */
   static List<Task> surplus(State state, Service service, List<Task> slot) {

@@ -141,7 +141,9 @@ public final class Takeovers {
     }
   }
 
-  /** Whether a task is part of an update that is paused: the earlier one goes on meanwhile. */
+  /**
+   * Whether a task is part of an update that is paused: the earlier one keeps running meanwhile.
+   */
   private static boolean isHeldUp(State state, Task next, Takeover takeover) {
     Service service = state.service(next.serviceId());
     return !takeover.isMove()

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * told to run.
  *
  * <p>What the state has to tell it keeps: the crashes that count as attempts outlast tasks that had
- * to move, a slot that nobody fills again keeps its last task, and a job what it has completed. The
- * tasks of a job are counted for each run.
+ * to move, a slot that is not filled again keeps its last task, and a job what it has completed.
+ * The tasks of a job are counted for each run.
  */
 public final class TaskReaper implements Reconciler {
   private final Set<Slot> dirty = new LinkedHashSet<>();

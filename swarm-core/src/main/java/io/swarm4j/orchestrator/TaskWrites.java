@@ -31,7 +31,7 @@ final class TaskWrites {
     }
     Task ended = task.withDesiredState(desired);
     if (task.state().isBefore(TaskState.ASSIGNED)) {
-      // No node knows of it, so that nobody else would ever tell its end.
+      // No node knows of it, so no agent would ever report its end.
       ended =
           ended.withStatus(
               new TaskStatus(TaskState.SHUTDOWN, tx.now(), "shutdown", err, cause, null));

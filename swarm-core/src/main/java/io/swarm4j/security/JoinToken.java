@@ -58,7 +58,7 @@ public record JoinToken(Payload digest, Payload secret) {
     return new JoinToken(new Payload(Certificates.sha256(root)), secret);
   }
 
-  /** A secret that nobody can guess. */
+  /** An unpredictable secret. */
   public static Payload newSecret() {
     Chance chance = Chance.secure();
     java.nio.ByteBuffer bytes = java.nio.ByteBuffer.allocate(SECRET_BYTES);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * What users do for services that wait for them: a roll-out that is paused goes on, and a release
- * whose tasks do not stay gets a successor. Any of that must bring the service back.
+ * What users do for services that wait for them: a roll-out that is paused is resumed, and a
+ * release whose tasks do not stay gets a successor. Any of that must bring the service back.
  */
 final class Aftercare {
   /** One that runs for ever. */

@@ -98,7 +98,7 @@ public class InjectedFault {
         cluster -> cluster.machines().forEach(cluster::powerOn));
   }
 
-  /** The leader goes on as a follower. */
+  /** The leader continues as a follower. */
   public static InjectedFault leadershipLoss() {
     return of("leadership is lost", SimulatedCluster::deposeLeader);
   }
@@ -124,7 +124,7 @@ public class InjectedFault {
         cluster -> cluster.network().reconnect(machine));
   }
 
-  /** A machine is heard, but hears nobody. */
+  /** A machine is heard, but receives nothing. */
   public static InjectedFault deafness(String machine) {
     return onMachine(
         machine,

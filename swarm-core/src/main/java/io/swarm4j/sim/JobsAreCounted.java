@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A run of a job completes each of its slots once: what is complete is not run again, no more run
- * at a time than may, a run is over when all of it is, and leaves nothing that goes on.
+ * at a time than may, a run is over when all of it is, and leaves nothing running.
  */
 final class JobsAreCounted implements Invariant {
 
@@ -90,7 +90,11 @@ final class JobsAreCounted implements Invariant {
       }
       if (!run.isActive() && task.isDesiredAlive() && !task.state().isTerminal()) {
         breach.accept(
-            "task " + state.nameOf(task) + " goes on, and its run " + run.iteration() + " is over");
+            "task "
+                + state.nameOf(task)
+                + " is active, and its run "
+                + run.iteration()
+                + " is over");
       }
       if (task.slot() instanceof SlotKey.Numbered slot
           && (slot.number() < run.firstSlot() || slot.number() - run.firstSlot() >= most)) {
@@ -127,7 +131,7 @@ final class JobsAreCounted implements Invariant {
     int oldRuns = old == null ? 0 : old.runs().size();
     List<JobRun> active = status.active();
     if (active.size() > Math.max(1, oldActive) && !mayOverlap(service)) {
-      breach.accept(active.size() + " runs of " + service.name() + " go on at a time");
+      breach.accept(active.size() + " runs of " + service.name() + " are active at once");
     }
     int keep = service.spec().effectiveJob().keepRuns() + active.size();
     if (status.runs().size() > Math.max(keep, oldRuns)) {

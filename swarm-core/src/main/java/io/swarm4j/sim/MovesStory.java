@@ -16,7 +16,7 @@ import java.util.Map;
 
 /**
  * Services whose tasks have to move all the time: nodes are drained, get and lose labels, fail and
- * return, and the swarm is rebalanced, while updates and scaling go on.
+ * return, and the swarm is rebalanced, while updates and scaling continue.
  */
 final class MovesStory extends Story {
   private static final List<String> NODES = List.of("m1", "w1", "w2", "w3", "w4", "w5");

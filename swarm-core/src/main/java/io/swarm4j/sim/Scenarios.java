@@ -142,7 +142,7 @@ public final class Scenarios {
         });
   }
 
-  /** The leader is lost again and again while an update goes on. */
+  /** The leader is lost again and again during an update. */
   public static Scenario leaderLossDuringUpdate() {
     return new Scenario(
         "update-leader-loss",

@@ -45,7 +45,7 @@ final class Settled {
             });
     Rebalancing rebalancing = view.cluster().rebalancing();
     if (rebalancing != null && rebalancing.isUnderWay() && !waitsForARollout(rebalancing)) {
-      problems.add("the rebalancing goes on: " + rebalancing);
+      problems.add("the rebalancing continues: " + rebalancing);
     }
     Instant now = cluster.time().now();
     view.services()
@@ -78,7 +78,7 @@ final class Settled {
     }
   }
 
-  /** Whether that goes on as it should is a question to its service. */
+  /** Whether that proceeds as it should is a question to its service. */
   private static boolean waitsForARollout(Rebalancing rebalancing) {
     return rebalancing.message().startsWith("waits for the roll-out");
   }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * @param problem hears, in words, what is still on its way
  */
 record SettledService(State state, Service service, Instant now, Consumer<String> problem) {
-  /** Time that a run of a scheduled job has, which may always have one that goes on. */
+  /** Time that a run of a scheduled job has, which may always have one in progress. */
   private static final Duration TIME_OF_RUN = Duration.ofMinutes(10);
 
   void look() {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The balancers of all machines, each of which follows the leader's state a little late.
  *
- * <p>A balancer that the leader can not reach goes on with what it knew until its lease runs out,
- * then it serves nobody. A task may be stopped once every balancer has withdrawn it, or has lost
+ * <p>A balancer that the leader can not reach continues with what it knew until its lease runs out,
+ * then it serves no client. A task may be stopped once every balancer has withdrawn it, or has lost
  * its lease.
  */
 final class SimulatedBalancers {

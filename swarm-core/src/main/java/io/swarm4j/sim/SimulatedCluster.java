@@ -395,7 +395,7 @@ public final class SimulatedCluster implements AutoCloseable {
   }
 
   /**
-   * Takes the power from a machine. All its tasks are gone; nobody is told.
+   * Takes the power from a machine. All its tasks are gone; no manager is told.
    *
    * @param losesState whether a manager's disk is lost, too
    */
@@ -418,7 +418,7 @@ public final class SimulatedCluster implements AutoCloseable {
     power.on(machine(name));
   }
 
-  /** Has the leader lose its leadership; it goes on as a follower. */
+  /** Has the leader lose its leadership; it continues as a follower. */
   public void deposeLeader() {
     note("leadership is lost");
     consensus.depose();

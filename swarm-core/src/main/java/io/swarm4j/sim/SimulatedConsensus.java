@@ -68,11 +68,11 @@ final class SimulatedConsensus {
   /**
    * Gives a machine a say, with nothing on its disk yet.
    *
-   * @throws UnavailableException if nobody leads
+   * @throws UnavailableException if there is no leader
    */
   void enter(String name) {
     if (!isHealthy()) {
-      throw new UnavailableException("nobody leads who could let " + name + " in");
+      throw new UnavailableException("there is no leader that could let " + name + " in");
     }
     voters.enter(name);
     review();
@@ -83,7 +83,7 @@ final class SimulatedConsensus {
    *
    * @param asker the manager that wants it; only the leader can
    * @return fails with {@link UnavailableException} if it stays, because the others could decide
-   *     nothing without it or nobody leads
+   *     nothing without it or there is no leader
    */
   CompletionStage<Void> remove(String asker, String name) {
     SimulatedLog now = leader;
@@ -169,7 +169,7 @@ final class SimulatedConsensus {
     review();
   }
 
-  /** Takes leadership away from whoever has it; somebody gets it after an election. */
+  /** Takes leadership away from the leader; an election chooses the next one. */
   void depose() {
     SimulatedLog old = leader;
     if (old != null) {
@@ -180,7 +180,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** A leader can not go on, and says so. */
+  /** A leader cannot continue, and says so. */
   void resigned(SimulatedLog log) {
     log.lose();
     if (log == leader) {

@@ -133,8 +133,8 @@ public final class SimulatedRuntime implements Runtime {
   }
 
   /**
-   * Takes the machine's power away: all tasks are gone, and nobody is told. What is asked from now
-   * on is never answered.
+   * Takes the machine's power away: all tasks are gone, and their end is not reported. What is
+   * asked from now on is never answered.
    */
   public void powerOff() {
     poweredOff = true;

@@ -178,7 +178,7 @@ final class Supervision {
 
   /**
    * What really runs counts, and not what the managers know of it. A fence needs the agent of the
-   * task, so that what an agent leaves behind when it is killed is nobody's.
+   * task, so that what an agent leaves behind when it is killed has no owner.
    */
   private void mustBeAlone(Task fenced) {
     if (unguarded.contains(fenced.id())) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A slot is being replaced from when its old task, which runs, is told to end, or its new one is
  * put beside it, until the new one runs, ends, is wanted no more or has no place. Those that it has
- * begun with go on when the policy changes, and do not count.
+ * begun with continue when the policy changes, and do not count.
  */
 final class UpdatesKeepTheirPace implements Invariant {
   private final Map<ServiceId, Pace> paces = new HashMap<>();

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * What users ask of a simulated swarm. A request that can not be fulfilled, because what it names
- * is not there or nobody leads, is noted in the trace and has no other effect.
+ * is not there or there is no leader, is noted in the trace and has no other effect.
  */
 public final class Users {
   private Users() {}
@@ -115,7 +115,7 @@ public final class Users {
             || reference.target().equals(secret.spec().name() + "@" + secret.version()));
   }
 
-  /** Starts a run of a job, unless another one goes on that excludes it. */
+  /** Starts a run of a job, unless an active one excludes it. */
   public static void run(SimulatedCluster cluster, String name) {
     request(
         cluster,
@@ -184,7 +184,7 @@ public final class Users {
         });
   }
 
-  /** Has running tasks spread evenly again, unless that goes on already. */
+  /** Has running tasks spread evenly again, unless that is in progress already. */
   public static void rebalance(SimulatedCluster cluster) {
     request(
         cluster,

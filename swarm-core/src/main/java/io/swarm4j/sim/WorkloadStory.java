@@ -111,7 +111,7 @@ final class WorkloadStory extends Story {
   }
 
   private JobPolicy policy(ServiceMode mode) {
-    int overlaps = mode.isGlobal() ? 2 : 3; // runs of a global job can not go on side by side
+    int overlaps = mode.isGlobal() ? 2 : 3; // runs of a global job cannot overlap
     JobPolicyBuilder policy = JobPolicyBuilder.builder().keepRuns(1 + chance.nextInt(3));
     switch (chance.nextInt(3)) {
       case 0 ->

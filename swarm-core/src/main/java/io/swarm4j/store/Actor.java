@@ -19,7 +19,7 @@ public final class Actor {
   }
 
   /**
-   * Does something on behalf of somebody.
+   * Does something on behalf of a named actor.
    *
    * @param name empty for the program itself
    * @throws io.swarm4j.model.InvalidSpecException if the name is too long or has control characters

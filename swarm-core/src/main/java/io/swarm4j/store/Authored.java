@@ -5,7 +5,7 @@ import io.swarm4j.model.Internal;
 import java.util.List;
 
 /**
- * What somebody has changed in a transaction, apart from what the engine made of it.
+ * What an actor has changed in a transaction, apart from what the engine made of it.
  *
  * @param actor who has asked for it, such as the name in a client's certificate
  * @param objects what the request wrote

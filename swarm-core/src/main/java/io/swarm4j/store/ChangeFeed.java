@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Committed changes in order, kept for a while, so that a watcher can go on without a gap where it
+ * Committed changes in order, kept for a while, so that a watcher can resume without a gap where it
  * left off.
  *
- * <p>All watchers read the same ring, each with a cursor of its own: a slow one holds up nobody and
+ * <p>All watchers read the same ring, each with a cursor of its own: a slow one delays no other and
  * costs no memory; it is told when it has fallen out of the ring. Thread-safe.
  */
 public final class ChangeFeed implements AutoCloseable {
@@ -139,7 +139,7 @@ public final class ChangeFeed implements AutoCloseable {
     ring = larger;
   }
 
-  /** Forgets all; changes go on after {@code revision}. */
+  /** Forgets all; changes continue after {@code revision}. */
   void restart(long revision) {
     List<Watch> wake;
     synchronized (lock) {
@@ -239,7 +239,7 @@ public final class ChangeFeed implements AutoCloseable {
       try {
         action.run();
       } catch (RuntimeException fault) {
-        LOG.error("a watcher failed; it goes on with the next change", fault);
+        LOG.error("a watcher failed; it continues with the next change", fault);
       }
     }
 

@@ -68,7 +68,7 @@ public interface Log extends AutoCloseable {
     void leadershipLost();
 
     /**
-     * The log can go on no more, say because its disk is full: nothing follows until the manager is
+     * The log cannot continue, say because its disk is full: nothing follows until the manager is
      * started again.
      *
      * @param why with what to do

@@ -35,7 +35,7 @@ public record LogEntry(
     authors = authors == null ? List.of() : authors;
   }
 
-  /** A transaction that nobody is named for. */
+  /** A transaction without an actor. */
   public LogEntry(
       long term,
       long revision,

@@ -37,7 +37,7 @@ public final class MemoryLog implements Log {
     return group(1).get(0);
   }
 
-  /** The log of a single manager that goes on from {@code state}. */
+  /** The log of a single manager that continues from {@code state}. */
   public static MemoryLog startingAt(View state) {
     Group group = new Group();
     group.start = state;

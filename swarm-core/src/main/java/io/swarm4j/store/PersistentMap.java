@@ -210,7 +210,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
 
     /**
      * The entries as they are now, as a map that never changes; takes constant time. The editor
-     * goes on from there, so that such a map also serves as a savepoint.
+     * continues from there, so that such a map also serves as a savepoint.
      */
     public PersistentMap<K, V> freeze() {
       edit.disown();
@@ -218,7 +218,7 @@ public final class PersistentMap<K, V> implements Iterable<Map.Entry<K, V>> {
       return frozen;
     }
 
-    /** Goes on from the given map, forgetting all changes; takes constant time. */
+    /** Continues from the given map, forgetting all changes; takes constant time. */
     public void reset(PersistentMap<K, V> map) {
       frozen = Objects.requireNonNull(map, "map");
       edit.reset(map.root, map.size);

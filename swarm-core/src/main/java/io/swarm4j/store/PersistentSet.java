@@ -151,7 +151,7 @@ public final class PersistentSet<E> implements Iterable<E> {
 
     /**
      * The elements as they are now, as a set that never changes; takes constant time. The editor
-     * goes on from there, so that such a set also serves as a savepoint.
+     * continues from there, so that such a set also serves as a savepoint.
      */
     public PersistentSet<E> freeze() {
       edit.disown();
@@ -159,7 +159,7 @@ public final class PersistentSet<E> implements Iterable<E> {
       return frozen;
     }
 
-    /** Goes on from the given set, forgetting all changes; takes constant time. */
+    /** Continues from the given set, forgetting all changes; takes constant time. */
     public void reset(PersistentSet<E> set) {
       frozen = Objects.requireNonNull(set, "set");
       edit.reset(set.root, set.size);

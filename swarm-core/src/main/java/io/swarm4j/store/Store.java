@@ -84,7 +84,7 @@ public final class Store implements AutoCloseable {
     return committed;
   }
 
-  /** Why the log goes on no more, and the state with it. Any thread. */
+  /** Why the log has stopped, and the state with it. Any thread. */
   public Optional<UnavailableException> failure() {
     return Optional.ofNullable(failure);
   }

@@ -161,7 +161,7 @@ public final class StoreTransaction implements Transaction {
   }
 
   private Meta updated(Meta before) {
-    if (before.version() == 0) { // the cluster, which nobody has written yet
+    if (before.version() == 0) { // the cluster, which has not been written yet
       return newMeta;
     }
     if (lastMeta == null || !lastMeta.createdAt().equals(before.createdAt())) {
@@ -418,7 +418,7 @@ public final class StoreTransaction implements Transaction {
     return tx.result(Chronicle.EMPTY);
   }
 
-  /** The state that this transaction leads to; editing may go on afterwards. */
+  /** The state that this transaction leads to; editing may continue afterwards. */
   public View result() {
     return result(base.chronicle());
   }
@@ -474,7 +474,7 @@ public final class StoreTransaction implements Transaction {
   public record Savepoint(
       View state, int journalSize, int requestCount, int payloadBytes, int authorCount) {
 
-    /** A point before which nobody had asked for anything. */
+    /** A point before which no request was made. */
     public Savepoint(View state, int journalSize, int requestCount, int payloadBytes) {
       this(state, journalSize, requestCount, payloadBytes, 0);
     }

@@ -165,7 +165,7 @@ final class TaskTable {
     return editor;
   }
 
-  /** The three tables as they are now; editing may go on afterwards. */
+  /** The three tables as they are now; editing may continue afterwards. */
   Frozen freeze() {
     openSlots.forEach(
         (service, editor) -> {

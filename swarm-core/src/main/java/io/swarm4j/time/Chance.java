@@ -22,7 +22,7 @@ public final class Chance {
     return new Chance(new SplittableRandom(seed));
   }
 
-  /** Numbers that nobody can foresee, fit for tokens and keys. */
+  /** Unpredictable numbers, fit for tokens and keys. */
   public static Chance secure() {
     return new Chance(new SecureRandom());
   }

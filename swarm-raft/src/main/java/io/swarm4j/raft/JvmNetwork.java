@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public class JvmNetwork {
   private final Map<String, RaftServer> servers = new ConcurrentHashMap<>();
 
-  /** A network that nobody is in. */
+  /** A network without members. */
   public JvmNetwork() {}
 
   /** The network as the transport uses it. */

@@ -14,8 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Ends calls of whoever is no manager any more, with the next message: connections between managers
- * stay open for as long as both run.
+ * Ends calls of a former manager, with the next message: connections between managers stay open for
+ * as long as both run.
  */
 record MemberCalls(Function<X509Certificate, BooleanSupplier> standing)
     implements ServerInterceptor {

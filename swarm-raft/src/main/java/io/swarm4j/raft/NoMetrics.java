@@ -13,7 +13,7 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * The metrics of Ratis, switched off: nobody reads them, and its own implementation costs a timer
+ * The metrics of Ratis, switched off: nothing reads them, and its own implementation costs a timer
  * or more at every step of every entry. Found by Ratis as a service.
  */
 public final class NoMetrics extends MetricRegistries {

@@ -41,8 +41,8 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
   }
 
   /**
-   * Takes no earlier session up again, since nobody would look at its certificate: the tickets for
-   * that, which the library gives out with TLS 1.3 whatever it is told, are void with the next
+   * Takes no earlier session up again, because its certificate would not be checked: the tickets
+   * for that, which the library gives out with TLS 1.3 whatever it is told, are void with the next
    * connection.
    */
   private static final class FullHandshakes extends DelegatingSslContext {

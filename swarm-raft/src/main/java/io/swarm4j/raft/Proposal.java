@@ -7,7 +7,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /** Entries on their way into the log; the leader applies the objects themselves, unencoded. */
-@SuppressWarnings("ArrayRecordComponent") // nobody compares them
+@SuppressWarnings("ArrayRecordComponent") // never compared
 record Proposal(List<LogEntry> entries, byte[] sealed) implements Message {
 
   @Override

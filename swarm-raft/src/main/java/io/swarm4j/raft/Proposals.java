@@ -108,7 +108,7 @@ final class Proposals {
     return waiting.done;
   }
 
-  /** Whoever proposed it builds on it already, and has to begin anew. */
+  /** Its proposer builds on it already, and has to begin anew. */
   private CompletionStage<@Nullable Void> refuse(LogEntry entry, int length) {
     String why =
         String.format(
@@ -139,7 +139,7 @@ final class Proposals {
     }
   }
 
-  /** What is to be sent by the caller, and by nobody else meanwhile; null if nothing. */
+  /** What is to be sent by the caller, and by no other thread meanwhile; null if nothing. */
   private synchronized @Nullable Load take() {
     boolean full = queuedChanges >= FULL_CHANGES || queuedBytes >= FULL_BYTES;
     boolean free = inFlight == 0 || (full && inFlight < MOST_IN_FLIGHT);
@@ -191,7 +191,7 @@ final class Proposals {
     }
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Waiting(LogEntry entry, byte[] bytes, CompletableFuture<@Nullable Void> done) {}
 
   private record Load(long term, List<Waiting> entries) {

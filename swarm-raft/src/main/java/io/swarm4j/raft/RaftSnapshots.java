@@ -30,12 +30,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshots of the state, written on a thread of their own while entries go on to be applied.
+ * Snapshots of the state, written on a thread of their own while entries continue to be applied.
  *
- * <p>The state is a value that never changes, so that writing it holds up nobody. The store's loop
- * may lag behind what the log has applied; a snapshot is therefore labelled with the last entry
- * whose revision its state has reached. Entries behind that label that are part of it already are
- * refused on replay by their revision.
+ * <p>The state is a value that never changes, so that writing it blocks no other thread. The
+ * store's loop may lag behind what the log has applied; a snapshot is therefore labelled with the
+ * last entry whose revision its state has reached. Entries behind that label that are part of it
+ * already are refused on replay by their revision.
  */
 final class RaftSnapshots implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftSnapshots.class);

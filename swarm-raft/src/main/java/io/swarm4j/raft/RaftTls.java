@@ -11,8 +11,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * that they may hand out a renewed certificate.
  *
  * @param keys this manager's key and certificate chain
- * @param trust accepts managers of the same swarm and nobody else: whoever passes may write to the
- *     log. As host name of a server it sees the identity of the member that was dialled
+ * @param trust accepts only managers of the same swarm: a peer that passes may write to the log. As
+ *     host name of a server it sees the identity of the member that was dialled
  * @param standing whether the owner of a certificate, who has passed once, is still a manager:
  *     asked once for each call, and what it returns for each message. Must not block
  */
@@ -21,7 +21,7 @@ public record RaftTls(
     X509ExtendedTrustManager trust,
     Function<X509Certificate, BooleanSupplier> standing) {
 
-  /** Where whoever passes once is a manager for good. */
+  /** Where a peer that passes once is a manager for good. */
   public RaftTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
     this(keys, trust, certificate -> () -> true);
   }

@@ -78,7 +78,7 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
     RaftServerConfigKeys.setStagingTimeout(properties, of(LONGEST_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-    // A leader that stood still, as in a collection of garbage, goes on unless it was replaced.
+    // A leader that stood still, as in a collection of garbage, continues unless it was replaced.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
         properties, of(LONGEST_STANDSTILL));
     RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(LONGEST_STANDSTILL));

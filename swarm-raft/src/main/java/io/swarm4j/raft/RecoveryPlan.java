@@ -14,7 +14,7 @@ import java.util.UUID;
  * @param group the group that it belongs to, and that it would leave
  * @param givenUp the other managers of that group; none of them takes part again unless its
  *     directory is emptied and it joins anew. While they run, they must not be left in touch with
- *     each other: a majority of them would go on as the old group
+ *     each other: a majority of them would continue as the old group
  * @param state what the survivor has. What only the others have is lost: changes that were
  *     confirmed while the survivor was cut off or down
  * @param lastIndex the survivor's last entry of the log
@@ -33,7 +33,7 @@ public record RecoveryPlan(
   public String describe() {
     return String.format(
         Locale.ROOT,
-        "manager %s would go on alone with revision %d (entry %d of leadership %d): %d nodes, %d"
+        "manager %s would continue alone with revision %d (entry %d of leadership %d): %d nodes, %d"
             + " services, %d tasks, %d secrets, %d configs, %d networks.%nManagers given up: %s.%n"
             + "Lost: every change after revision %d that only they have confirmed.",
         survivor,

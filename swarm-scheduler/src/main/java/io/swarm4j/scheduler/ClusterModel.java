@@ -339,7 +339,7 @@ final class ClusterModel {
     if (group != null) {
       nodes.hold(slot, group, task.assigned());
       nodes.countUp(slot);
-      group.service.countUp(slot); // no move: whoever waits for one would look again for nothing
+      group.service.countUp(slot); // no move: a task that waits for one need not look again
     }
   }
 
@@ -391,7 +391,7 @@ final class ClusterModel {
     usage.groups.add(group);
     rules.add(group);
     for (TaskGroup other : others) {
-      if (other.users == 0) { // kept for failures of a spec that nobody runs any more
+      if (other.users == 0) { // kept for failures of a spec that no task runs any more
         other.failures = null;
         dropIfUnused(other);
       }
@@ -411,7 +411,7 @@ final class ClusterModel {
     }
   }
 
-  /** The failures of an older spec matter to nobody, and its rules must end with its last task. */
+  /** The failures of an older spec no longer matter, and its rules must end with its last task. */
   private static boolean isNewest(TaskGroup group) {
     return group.service.groups.stream().noneMatch(other -> other.version > group.version);
   }

@@ -5,7 +5,7 @@ import io.swarm4j.agent.jvm.JvmTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A calculator that is corrupted for good by a division by zero, and goes on running: only a health
+ * A calculator that is corrupted for good by a division by zero, and keeps running: only a health
  * check finds out. {@code GET /calc/divide?numerator=6&denominator=3}, {@code GET
  * /calc/iseverythingok}.
  */

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /**
  * One message of HTTP/1.1 off the wire: a first line, headers, and a body of known length. Bounded
- * in size, for nobody knows who sends it.
+ * in size, because its sender is not trusted.
  */
 record HttpText(String firstLine, Map<String, String> headers, byte[] body) {
   private static final int HEAD_BYTES = 8_192;

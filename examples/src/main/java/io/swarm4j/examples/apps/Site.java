@@ -74,7 +74,7 @@ final class Site {
     try {
       clients.awaitAdvanceInterruptibly(phase, LAST_ANSWERS_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException silent) {
-      task.out().println("connections are closed on which nobody has asked again");
+      task.out().println("closing connections that have sent no further request");
     }
   }
 

@@ -5,8 +5,8 @@ import io.swarm4j.agent.jvm.JvmTask;
 import java.time.Duration;
 
 /**
- * An application that goes on for a while when it is told to stop, unless its time of grace is
- * shorter.
+ * An application that keeps running for a while when it is told to stop, unless its time of grace
+ * is shorter.
  */
 record SlowStop(Duration takes) implements JvmImage {
 

@@ -94,8 +94,8 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   /**
-   * What to say where something is missing, before anything starts: nobody shall find a hole in the
-   * figures an hour later.
+   * What to say where something is missing, before anything starts: a gap in the figures would show
+   * only an hour later.
    */
   static List<String> obstacles(List<Benchmark> chosen, Function<Benchmark, List<String>> missing) {
     List<String> lines = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Increments a counter of its own by way of one manager after another, and checks each answer:
- * since nobody else writes it, its value is one more than at the last answer, plus at most the
+ * because it is the only writer, its value is one more than at the last answer, plus at most the
  * number of increments since whose fate is unknown. Less is a lost write, more a repeated one.
  */
 final class CountingWriter implements Runnable {

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/** Containers that nobody orchestrates: what an engine needs at least, in several threads. */
+/** Containers without an orchestrator: what an engine needs at least, in several threads. */
 final class EngineAlone implements AutoCloseable {
   private static final int THREADS = 8;
   private static final Map<String, String> LABEL = Map.of("docker-bench", "alone");

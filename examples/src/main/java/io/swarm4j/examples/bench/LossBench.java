@@ -269,7 +269,7 @@ final class LossBench {
                     .allMatch(task -> task.isDesiredAlive() || task.state().isTerminal()),
             LONG);
     if (!ended) {
-      throw new IllegalStateException("tasks that shall end go on");
+      throw new IllegalStateException("tasks that shall end keep running");
     }
   }
 }

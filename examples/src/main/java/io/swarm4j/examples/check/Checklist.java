@@ -58,7 +58,7 @@ final class Checklist {
     }
   }
 
-  /** Tells that something could not be checked here, which is nobody's failure. */
+  /** Tells that something could not be checked here, which is not a failure. */
   void skip(String what, String why) {
     out.println("skip " + what + ": " + why);
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.examples.terminal;
 
-/** Why tasks do not run, in words for somebody at a terminal. */
+/** Why tasks do not run, in words for a user at a terminal. */
 public final class Reasons {
   private static final String OTHER_IMAGES = " \\(registered: [^)]*\\)";
 

@@ -13,6 +13,6 @@ public interface AdmissionPolicy {
   /** Admits capabilities, as Docker does, but neither privileged mode nor host devices. */
   AdmissionPolicy STANDARD = new StandardAdmission();
 
-  /** Admits everything: whoever may create services has all rights on the node. */
+  /** Admits everything: any user who may create services has all rights on the node. */
   AdmissionPolicy ALL = task -> List.of();
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The engine counts the lines of both streams for {@code tail} and knows {@code since} in whole
  * seconds only. Where that is not what was asked for, what is there is read first and its last
- * matching lines are kept; a follower then goes on behind the last line that was seen. So it does
+ * matching lines are kept; a follower then continues after the last line that was seen. So it does
  * when the engine ends the stream, in whichever way, while the container runs.
  */
 final class ContainerLogReading implements AutoCloseable {
@@ -145,7 +145,7 @@ final class ContainerLogReading implements AutoCloseable {
     sink.line(line.at(), line.stream(), line.bytes());
   }
 
-  /** What a follower does when a stream is at its end: goes on, or else {@code atEnd}. */
+  /** What a follower does when a stream is at its end: continues, or else runs {@code atEnd}. */
   private void after(@Nullable Throwable cause, Runnable atEnd) {
     if (runtime.isReleased()) {
       atEnd.run();
@@ -204,7 +204,7 @@ final class ContainerLogReading implements AutoCloseable {
     }
   }
 
-  /** Keeps the last lines of what is there, hands them on, and goes on behind them. */
+  /** Keeps the last lines of what is there, hands them on, and continues after them. */
   private final class LastLines extends LogFrames {
     private final Deque<Line> last = new ArrayDeque<>();
 

@@ -152,7 +152,7 @@ final class DockerContainer extends SteppedContainer {
                 () -> !abandoned);
     pull = null;
     if (abandoned) {
-      return; // nobody waits for it
+      return; // no caller waits for it
     }
     creating = true;
     String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
@@ -353,7 +353,7 @@ final class DockerContainer extends SteppedContainer {
   /**
    * The engine has told that the program ended. It answers questions about the container once it
    * has tidied up, which takes seconds where many end at once; who comes next waits for that only
-   * if it may need what is given back, or nobody knows yet why this one ended.
+   * if it may need what is given back, or it is not yet known why this one ended.
    *
    * @param code of its exit; null if the engine did not tell
    */
@@ -414,7 +414,7 @@ final class DockerContainer extends SteppedContainer {
     }
   }
 
-  /** Somebody else has removed the container: how it ended is not known. */
+  /** Another client has removed the container: how it ended is not known. */
   void gone() {
     if (ended.compareAndSet(false, true)) {
       runtime.ended(this);

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * <p>What the engine does by itself is left to it: health checks by commands, limits, logs. One
  * stream of events tells of the ends of containers; nothing is asked per container while it runs.
  * An engine that restarts, hangs or cannot be reached is an {@link #outage()}: steps that were
- * begun go on when it is back.
+ * begun continue when it is back.
  *
  * <p>{@link #close()} removes all containers of this runtime; after {@link #detach()} they run on,
  * and the next runtime with the same owner takes them over.
@@ -169,7 +169,7 @@ public final class DockerRuntime implements Runtime {
   }
 
   /**
-   * The task of a container of somebody else's making that was found on the engine.
+   * The task of a standalone container that was found on the engine.
    *
    * @param addedTo the container, if it was connected to the task's network after its creation
    */

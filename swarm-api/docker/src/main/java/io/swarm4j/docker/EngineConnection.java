@@ -81,7 +81,7 @@ final class EngineConnection implements AutoCloseable {
    * Connects.
    *
    * @param limit how long an answer may take
-   * @throws UnavailableException if nobody answers there, or only an engine that is too old
+   * @throws UnavailableException if no engine answers there, or only one that is too old
    */
   static EngineConnection open(EngineAddress address, Duration limit) {
     DockerClientConfig plain = config(address, RemoteApiVersion.unknown());
@@ -227,7 +227,7 @@ final class EngineConnection implements AutoCloseable {
     return calls;
   }
 
-  /** For calls that go on as long as there is something to tell. */
+  /** For calls that stay open as long as there is something to tell. */
   DockerClient streams() {
     return streams;
   }

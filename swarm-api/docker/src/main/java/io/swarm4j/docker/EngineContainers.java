@@ -265,8 +265,8 @@ final class EngineContainers {
   }
 
   /**
-   * The task that a container runs; empty for that of somebody else. Labels alone do not tell,
-   * since {@code docker commit} and tools that copy containers hand them on.
+   * The task that a container runs; empty for a foreign container. Labels alone do not tell, since
+   * {@code docker commit} and tools that copy containers hand them on.
    */
   Optional<TaskId> task(Container found) {
     boolean hasPlaceOfTask =

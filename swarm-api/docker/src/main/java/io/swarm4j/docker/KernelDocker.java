@@ -103,8 +103,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   }
 
   /**
-   * Lets go of the engine and of the kernel, as the death of this process would: containers run on,
-   * and traffic goes on to whom it went. Whatever ends the node later finds nothing to end.
+   * Lets go of the engine and of the kernel, as the death of this process would: containers keep
+   * running, and traffic is routed as before. Whatever ends the node later finds nothing to end.
    */
   public void detach() {
     KernelPlaneSession open = session;

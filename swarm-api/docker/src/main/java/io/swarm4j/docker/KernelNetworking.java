@@ -146,7 +146,7 @@ final class KernelNetworking implements ContainerNetworking {
             present -> present.joined(task, NetworkNamespace.ofProcess(pid), server));
   }
 
-  /** Comes before a container that may go on running loses the networks of a task. Blocks. */
+  /** Comes before a container that may keep running loses the networks of a task. Blocks. */
   void leaving(TaskId task) {
     await(node.thenCompose(present -> present.left(task)), "the way out of its networks");
   }

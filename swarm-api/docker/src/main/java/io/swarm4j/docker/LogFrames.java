@@ -9,7 +9,9 @@ import java.util.Map;
 
 /** What the engine sends of a log, as lines with their time. */
 abstract class LogFrames extends EngineStream<Frame> {
-  /** Also the lock of its lines: whoever closes the stream must not wait for their reader. */
+  /**
+   * Also the lock of its lines: the thread that closes the stream must not wait for their reader.
+   */
   private final Map<Stream, LogPieces> unfinished = new EnumMap<>(Stream.class);
 
   /** A line that was put together. */

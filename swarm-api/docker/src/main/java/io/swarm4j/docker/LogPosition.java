@@ -62,7 +62,7 @@ final class LogPosition {
         .or(() -> Optional.ofNullable(first));
   }
 
-  /** Goes on behind a line; false if it was passed before. */
+  /** Advances past a line; false if it was passed before. */
   boolean pass(Stream stream, Instant at) {
     Mark mark = marks.get(stream);
     if (mark == null) {

@@ -25,7 +25,7 @@ final class MemoryFolder {
     return MEMORY.resolve("swarm4j-" + purpose + "-" + UUID.nameUUIDFromBytes(name));
   }
 
-  /** Makes it so that nobody else can enter; anybody may have taken its name before. */
+  /** Makes it so that no other user can enter; any user may have taken its name before. */
   static void create(Path folder) throws IOException {
     Folders.createPrivate(folder);
     Path probe = Files.createTempFile(MEMORY, "swarm4j-", "");

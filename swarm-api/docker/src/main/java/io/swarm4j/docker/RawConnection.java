@@ -13,8 +13,8 @@ import javax.net.ssl.SSLContext;
 
 /**
  * A connection to the engine without HTTP around it, whose sending half can be ended alone: what
- * the library lacks for commands that read to the end of their input. Reading and writing go on at
- * the same time; closing it ends both.
+ * the library lacks for commands that read to the end of their input. Reading and writing are
+ * concurrent; closing it ends both.
  */
 interface RawConnection extends AutoCloseable {
 

@@ -24,7 +24,7 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
   /**
-   * The logins to try for an image, one after the other; none if nobody has one.
+   * The logins to try for an image, one after the other; none if no source has one.
    *
    * @param given the login of the service; null if it has none
    */

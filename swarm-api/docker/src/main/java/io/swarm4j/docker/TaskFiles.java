@@ -22,8 +22,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The secrets and configs of a node's containers: files in a folder in memory that nobody else can
- * enter, from where they are mounted. Blocks.
+ * The secrets and configs of a node's containers: files in a folder in memory that no other user
+ * can enter, from where they are mounted. Blocks.
  */
 final class TaskFiles {
   private final EngineAddress engine;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A network, volume, secret or config that the file defines at top level.
  *
  * @param name its name in the swarm
- * @param external whether it belongs to somebody else and must exist
+ * @param external whether it is managed outside of the stack and must exist
  * @param mark where it is defined
  * @param spec what is wanted of it; null if it is external or was refused
  */

@@ -71,7 +71,9 @@ final class EnvironmentReader {
     return EnvFile.read(reading.files().text(path), reading.variables());
   }
 
-  /** A variable without a value takes it from the environment of whoever reads the file. */
+  /**
+   * A variable without a value takes it from the environment of the program that reads the file.
+   */
   private static void put(Variables variables, Value.Pair pair) {
     if (pair.name().isEmpty()) {
       pair.at().drop(Code.INVALID, "", "a variable without a name; write NAME=value");

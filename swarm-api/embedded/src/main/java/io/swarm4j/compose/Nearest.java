@@ -3,7 +3,7 @@ package io.swarm4j.compose;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Finds the name that somebody probably meant. */
+/** Finds the name that the user probably meant. */
 final class Nearest {
   private static final int SHORTEST = 3; // shorter words are close to everything
   private static final int LONGEST = 40;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node of the file together with its key path; converts what stands there.
  *
- * <p>A conversion that fails records a fault and returns null or nothing, so that reading goes on
+ * <p>A conversion that fails records a fault and returns null or nothing, so that reading continues
  * and finds the other faults.
  */
 record Value(Reading reading, Yaml node, Mark mark, String path) {

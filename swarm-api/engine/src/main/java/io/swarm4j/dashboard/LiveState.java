@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of the swarm as a stream of server-sent events: all of it first, then what changes.
- * Nothing is made for a page that does not read: it goes on where it stopped, or starts again with
+ * Nothing is made for a page that does not read: it resumes where it stopped, or starts again with
  * all of it if too much has happened since.
  *
  * <p>Thread-safe.

@@ -295,8 +295,8 @@ public final class EngineApi implements AutoCloseable {
     }
 
     /**
-     * Listens on a TCP address in plain text: <b>whoever reaches it controls the swarm</b>, as far
-     * as secrets go, too. Meant for loopback addresses of machines with one user.
+     * Listens on a TCP address in plain text: <b>any client that reaches it controls the swarm</b>,
+     * as far as secrets go, too. Meant for loopback addresses of machines with one user.
      */
     public Builder openTcp(InetSocketAddress address) {
       listens.add(new Listen.Tcp(address, null));

@@ -81,7 +81,7 @@ public interface NodeSeat {
         501, "an embedded swarm keeps its state in the data directory of its program: copy that");
   }
 
-  /** Why the node can go on only after a restart; empty if it can. */
+  /** Why the node can continue only after a restart; empty if it can. */
   default String failure() {
     return "";
   }
@@ -181,7 +181,7 @@ public interface NodeSeat {
   }
 
   /**
-   * Lets a locked manager go on.
+   * Unlocks a locked manager.
    *
    * @throws io.swarm4j.model.SwarmException if it is not locked, or the key is another one
    */

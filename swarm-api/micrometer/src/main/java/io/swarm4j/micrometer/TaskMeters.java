@@ -84,7 +84,7 @@ final class TaskMeters {
     }
   }
 
-  /** Whether it has ended though nobody has asked for it; a job is done when it completes. */
+  /** Whether it has ended without being told to; a job is done when it completes. */
   private static boolean isLoss(Task ended, View view) {
     Service service = view.service(ended.serviceId());
     return ended.state() != TaskState.SHUTDOWN

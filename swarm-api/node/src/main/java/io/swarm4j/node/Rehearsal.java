@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads what the first entry of this JVM into a swarm needs while nobody waits for it: classes for
- * certificates and TLS take longer than all the rest of {@code swarm init}, which clients give up
- * after a few seconds.
+ * Loads what the first entry of this JVM into a swarm needs before a client waits for it: classes
+ * for certificates and TLS take longer than all the rest of {@code swarm init}, which clients give
+ * up after a few seconds.
  */
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);

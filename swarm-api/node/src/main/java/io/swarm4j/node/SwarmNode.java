@@ -93,7 +93,7 @@ public final class SwarmNode implements AutoCloseable {
     return new SwarmNodeBuilder(dataDirectory);
   }
 
-  /** Goes on as the member that the data directory says this node is, if any. */
+  /** Resumes as the member that the data directory says this node is, if any. */
   void resume() {
     Memory memory = directory.memory();
     if (memory == null) {
@@ -327,7 +327,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public synchronized void leave(boolean force) {
     if (force && member == null && (isLocked() || directory.memory() != null)) {
-      directory.clear(); // it does not run, and nobody can be told
+      directory.clear(); // it does not run, and no manager can be told
       return;
     }
     MemberNode leaving = require();
@@ -476,7 +476,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Lets a locked manager go on.
+   * Unlocks a locked manager.
    *
    * @param key the swarm's unlock key, {@code SWMKEY-1-…}
    * @throws ConflictException if it is not locked
@@ -570,7 +570,7 @@ public final class SwarmNode implements AutoCloseable {
         : List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
   }
 
-  /** Why this manager can go on only after a restart, such as a disk that was full. */
+  /** Why this manager can continue only after a restart, such as a disk that was full. */
   public Optional<String> failure() {
     MemberNode present = member;
     ManagerPart part = present == null ? null : present.manager();
@@ -610,9 +610,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Has this node's tasks moved to other nodes, for a stop that costs nobody a request. It gets
-   * tasks again when it is started once more. A node keeps its tasks if an operator has paused it,
-   * or no other node takes any.
+   * Has this node's tasks moved to other nodes, for a stop that loses no request. It gets tasks
+   * again when it is started once more. A node keeps its tasks if an operator has paused it, or no
+   * other node takes any.
    *
    * @param limit how long to wait for the tasks to end here
    * @throws UnavailableException if this node is in no swarm, or reaches no manager that leads

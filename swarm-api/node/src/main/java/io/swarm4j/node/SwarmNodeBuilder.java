@@ -173,7 +173,7 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Opens the data directory and goes on with what it holds; a node that is no member waits for
+   * Opens the data directory and resumes from what it holds; a node that is no member waits for
    * {@link SwarmNode#init()} or {@link SwarmNode#join}.
    *
    * @throws SwarmException if the directory cannot be used, or what it holds is damaged

@@ -72,7 +72,7 @@ final class ProcFs {
     return kilobytes.isEmpty() ? 0 : Long.parseLong(kilobytes) << 10;
   }
 
-  /** Whether this process, and hence what it starts, ignores signals; true if nobody can tell. */
+  /** Whether this process, and hence what it starts, ignores signals; true if that is unknown. */
   static boolean ignoresSignals() {
     String mask = status("self", "SigIgn");
     return mask.isEmpty() || (Long.parseUnsignedLong(mask, 16) & ~OF_LIBC) != 0;

@@ -123,7 +123,7 @@ final class SideProcess {
     }
   }
 
-  /** Passes input on until there is no more, or nobody reads it. */
+  /** Passes input on until there is no more, or the process no longer reads it. */
   static void copyInput(InputStream from, OutputStream to) {
     try {
       byte[] chunk = new byte[8192];

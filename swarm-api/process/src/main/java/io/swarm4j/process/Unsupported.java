@@ -66,7 +66,7 @@ final class Unsupported {
         && mount.driverOptions().isEmpty();
   }
 
-  /** Whether somebody is asked for whom every process has anyway. */
+  /** Whether the requested user is the one that every process runs as anyway. */
   static boolean isOwnUser(@Nullable String user) {
     return user == null || user.equals(self());
   }

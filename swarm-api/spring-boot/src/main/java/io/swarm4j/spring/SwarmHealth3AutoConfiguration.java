@@ -20,7 +20,7 @@ public class SwarmHealth3AutoConfiguration {
   /** For Spring. */
   public SwarmHealth3AutoConfiguration() {}
 
-  /** Is asked whenever somebody asks for the application's health. */
+  /** Is called for each request for the application's health. */
   @Bean
   @ConditionalOnMissingBean(name = "swarmHealthIndicator")
   public HealthIndicator swarmHealthIndicator(Swarm swarm) {

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 final class JvmContainer extends SteppedContainer {
   /**
    * How long code that has started may take until it listens, before it is counted as running
-   * nevertheless: whoever is told that a task runs may want to connect to it.
+   * nevertheless: a client that is told that a task runs may want to connect to it.
    */
   private static final Duration LISTEN_LIMIT = Duration.ofSeconds(1);
 

@@ -44,6 +44,6 @@ final class TaskInput implements AutoCloseable {
   public void close() {
     closed = true;
     pipe.close();
-    room.release(AMPLE); // all that wait go on, and see that it is closed
+    room.release(AMPLE); // all waiting threads wake up, and see that it is closed
   }
 }

@@ -30,6 +30,6 @@ public sealed interface ToTask {
   /** The terminal's new size. */
   record Resize(TerminalSize size) implements ToTask {}
 
-  /** Nobody listens any more: a reading ends, a command is killed, an attached task runs on. */
+  /** The client is gone: a reading ends, a command is killed, an attached task runs on. */
   record Cancel() implements ToTask {}
 }

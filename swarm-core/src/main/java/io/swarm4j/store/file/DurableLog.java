@@ -105,7 +105,7 @@ public final class DurableLog implements Log {
     }
   }
 
-  /** The state that a directory holds, of a log that nobody uses now. */
+  /** The state that a directory holds, of a log that is not in use now. */
   public static View read(Path directory, Time time) {
     LastState last = new LastState();
     try (DurableLog log = new DurableLog(directory, OpenOptions.defaults(), null, time)) {
@@ -246,7 +246,7 @@ public final class DurableLog implements Log {
     }
   }
 
-  /** Opened when first needed: whoever reads the file has the directory for itself. */
+  /** Opened when first needed: the process that reads the file has the directory for itself. */
   private synchronized Keys keys() {
     Keys present = keys;
     if (present == null) {

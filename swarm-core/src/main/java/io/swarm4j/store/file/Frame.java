@@ -44,7 +44,7 @@ record Frame(Kind kind, int offset, int length, int unsynced, long index, long t
     /** The log was closed here: all before it is on disk, and nothing follows. */
     CLOSED(0x53574A43),
 
-    /** All before it is on disk, and there is a segment that goes on from here. */
+    /** All before it is on disk, and there is a segment that continues from here. */
     SEALED(0x53574A53);
 
     private final int code;

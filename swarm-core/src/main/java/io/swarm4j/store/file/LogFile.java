@@ -161,7 +161,7 @@ public final class LogFile implements AutoCloseable {
   }
 
   /**
-   * Writes a snapshot, then gives back the space of the records that it covers. Appending goes on
+   * Writes a snapshot, then gives back the space of the records that it covers. Appending continues
    * meanwhile. Does nothing if there is a snapshot of that index or a later one.
    *
    * @param index of the last record whose effect the state has; it must be on disk

@@ -159,7 +159,7 @@ final class LogRecovery {
     }
   }
 
-  /** Judges the end of the newest segment, and goes on there. */
+  /** Judges the end of the newest segment, and continues there. */
   private SegmentWriter resume(long first) throws IOException {
     SegmentReader newest = Objects.requireNonNull(reader);
     SegmentReader.Tail tail = newest.judgeTail();
@@ -189,7 +189,7 @@ final class LogRecovery {
   }
 
   /**
-   * Ends the log with the last record that was read, and goes on from there.
+   * Ends the log with the last record that was read, and continues from there.
    *
    * @param first the segment in which the damage is, or behind which one is missing
    */

@@ -25,7 +25,7 @@ final class LogWriter {
   private volatile long syncedIndex;
 
   /**
-   * Goes on behind the last record, which is on disk.
+   * Continues after the last record, which is on disk.
    *
    * @param segments first indexes of all segments
    * @param active the last of them

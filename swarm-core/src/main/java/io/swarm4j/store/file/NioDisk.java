@@ -149,7 +149,7 @@ final class NioDisk implements Disk {
     public void force(boolean metadata) throws IOException {
       channel.force(metadata);
       Path lock = directory.resolve(DirectoryLock.LOCK);
-      if (!Files.exists(lock)) { // with all else: the system goes on to write, to nowhere
+      if (!Files.exists(lock)) { // with all else: the system continues to write, to nowhere
         throw new NoSuchFileException(
             directory.toString(), null, "its files were deleted while they were in use");
       }

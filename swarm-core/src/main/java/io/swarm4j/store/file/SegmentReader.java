@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * record that can not be read was either interrupted, or damaged later, and frames behind it tell
  * which: each says up to which record all were on disk when it was written. If one of them was
  * written when the unreadable record was on disk, that is damage. If none was, all belong to the
- * same interrupted write, which nobody was told of; then the unreadable record must show a sector
- * that was not written, that is, zeros.
+ * same interrupted write, which was never acknowledged; then the unreadable record must show a
+ * sector that was not written, that is, zeros.
  */
 final class SegmentReader {
   private static final int SECTOR = 512;

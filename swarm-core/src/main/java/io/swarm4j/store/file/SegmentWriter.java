@@ -53,7 +53,7 @@ final class SegmentWriter implements AutoCloseable {
   }
 
   /**
-   * Goes on with a segment behind its last record. When this returns, all records are on disk, and
+   * Continues a segment after its last record. When this returns, all records are on disk, and
    * nothing but zeros lies behind them.
    *
    * @param end where the last record ends

@@ -14,7 +14,7 @@ import java.util.Objects;
  * @param at when the last of them was made
  * @param steps {@link Steps}; empty for none
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody changes or compares them
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 public record Chunk(long revision, Instant at, byte[] steps) {
   private static final RecordCodec CODEC = RecordCodec.create();
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param tasks what happened to tasks
  * @param others what else a step has, if anything
  */
-@SuppressWarnings("ArrayRecordComponent") // nobody changes or compares them
+@SuppressWarnings("ArrayRecordComponent") // never changed or compared
 record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
   private static final int ROOM_FOR_OTHERS = 1024;
 

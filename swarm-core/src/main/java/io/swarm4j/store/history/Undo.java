@@ -26,7 +26,7 @@ public interface Undo {
     void put(Id id, @Nullable StoreObject before);
   }
 
-  /** Whether a change is of note to somebody who asks what has happened. */
+  /** Whether a change is of note to a user who asks what has happened. */
   static boolean isOfNote(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();

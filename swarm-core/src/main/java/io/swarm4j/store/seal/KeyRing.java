@@ -62,7 +62,7 @@ public final class KeyRing {
     return new KeyRing(keys);
   }
 
-  /** The keys in clear: for a new manager, over a channel that nobody else can read. */
+  /** The keys in clear: for a new manager, over a confidential channel. */
   public byte[] toBytes() {
     ByteBuffer out = ByteBuffer.allocate(keys.size() * ENTRY_BYTES);
     keys.forEach((number, key) -> out.putInt(number).put(key));
@@ -104,7 +104,7 @@ public final class KeyRing {
     return List.copyOf(keys.keySet());
   }
 
-  /** A ring with a key that somebody else keeps. */
+  /** A ring with a key that is kept elsewhere. */
   public static KeyRing of(UnlockKey key) {
     return new KeyRing(new TreeMap<>(Map.of(1, key.bytes())));
   }

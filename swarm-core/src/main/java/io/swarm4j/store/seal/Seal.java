@@ -197,6 +197,6 @@ public final class Seal {
   }
 
   /** The key that this process encrypts with. */
-  @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Session(int dataKey, byte[] salt, SecretKey key, AtomicLong counter) {}
 }

@@ -125,7 +125,7 @@ final class NetworkBook {
             .equals(List.of(NetworkLookup.USUAL_INGRESS));
   }
 
-  /** Nobody has chosen the subnet that a route of the host overlaps, so any other will do. */
+  /** No user has chosen the subnet that a route of the host overlaps, so any other will do. */
   private @Nullable Shortage moveAside(Transaction tx, Network ingress) {
     List<IpPool> free = new ArrayList<>();
     Shortage shortage = addDefaults(tx, ingress, free);

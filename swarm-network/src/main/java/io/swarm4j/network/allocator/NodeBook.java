@@ -24,7 +24,7 @@ final class NodeBook {
     this.networks = networks;
   }
 
-  /** Takes note of a node as it is stored; returns addresses that somebody else has. */
+  /** Takes note of a node as it is stored; returns addresses that another holder has. */
   List<Ip> restore(Node node) {
     List<Ip> refused = new ArrayList<>();
     for (Attachment attachment : node.attachments()) {

@@ -10,7 +10,7 @@ import io.swarm4j.model.ServiceId;
  * @param key what has to change before another attempt makes sense: a network, a service, or a
  *     {@link Scarce} thing
  * @param reason what users are told
- * @param usedUp whether nobody who waits for the same key can be served either
+ * @param usedUp whether no other waiter for the same key can be served either
  */
 record Shortage(Object key, Reason.Allocation reason, boolean usedUp) {
 

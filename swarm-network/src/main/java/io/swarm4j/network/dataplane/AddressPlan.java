@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Who gets which addresses of the machine's loopback network, or of what takes its place: overlays
  * the lower half of the swarm's block, the ingress network the third quarter, nodes the last.
  *
- * <p>All nodes of a machine share its loopback network, whatever process they live in: whoever runs
- * a task binds the task's own address, and so does whoever balances.
+ * <p>All nodes of a machine share its loopback network, whatever process they live in: the process
+ * that runs a task binds the task's own address, and so does the balancer.
  */
 public final class AddressPlan implements AutoCloseable {
   /** Node addresses per value of the third octet. */
@@ -39,7 +39,7 @@ public final class AddressPlan implements AutoCloseable {
   private static final int FIRST_NODE_OCTET = 192;
   private static final int OVERLAYS_PREFIX = 17;
 
-  /** For swarms without a network of their own: addresses that nobody listens on. */
+  /** For swarms without a network of their own: addresses that nothing listens on. */
   private static final Subnet UNUSED = Subnet.parse("10.254.0.0/16");
 
   private final @Nullable Subnet block;
@@ -53,7 +53,7 @@ public final class AddressPlan implements AutoCloseable {
     this.ports = ports;
   }
 
-  /** Nobody listens anywhere. */
+  /** Nothing listens anywhere. */
   public static AddressPlan none() {
     return new AddressPlan(null, null, null);
   }

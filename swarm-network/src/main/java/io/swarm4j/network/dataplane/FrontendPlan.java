@@ -68,7 +68,7 @@ public final class FrontendPlan {
     this.localhost = machine.localhost() && ports == null;
   }
 
-  /** Where a node's published ports are open; empty if it is down, for then nobody answers. */
+  /** Where a node's published ports are open; empty if it is down, because nothing answers then. */
   static String address(Node node) {
     return node.status().state() == NodeState.DOWN ? "" : node.status().address();
   }
@@ -179,8 +179,8 @@ public final class FrontendPlan {
   }
 
   /**
-   * How long connections of a task get to end where nobody sees whether it has any; none for a task
-   * that cannot have any.
+   * How long connections of a task get to end where it is unknown whether it has any; none for a
+   * task that cannot have any.
    */
   public static Duration drain(View view, Task task) {
     boolean served = !task.attachments().isEmpty() && !task.state().isBefore(TaskState.RUNNING);
@@ -419,6 +419,6 @@ public final class FrontendPlan {
       InetSocketAddress at = backend.address();
       addresses.add(at.getAddress().getHostAddress() + ":" + at.getPort());
     }
-    return "open for " + (addresses.isEmpty() ? "nobody" : String.join(", ", addresses));
+    return "open for " + (addresses.isEmpty() ? "no backend" : String.join(", ", addresses));
   }
 }

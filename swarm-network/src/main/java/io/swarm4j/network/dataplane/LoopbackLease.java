@@ -53,7 +53,7 @@ public final class LoopbackLease implements AutoCloseable {
   /**
    * Takes the first free block.
    *
-   * @param start the x to begin with, from 64 to 127; after 127 the search goes on at 64. Swarms
+   * @param start the x to begin with, from 64 to 127; after 127 the search continues at 64. Swarms
    *     that start at different places keep their addresses over a restart
    * @throws io.swarm4j.model.InvalidSpecException if {@code start} is out of range
    * @throws UnavailableException if every block is taken, or the platform has no such addresses

@@ -31,7 +31,7 @@ final class Renumbering {
     this.to = to;
   }
 
-  /** In one transaction, however many there are: half of them would be in nobody's network. */
+  /** In one transaction, however many there are: half of them would be in no network. */
   void carryOut(Transaction tx) {
     Cluster cluster = tx.cluster();
     tx.put(

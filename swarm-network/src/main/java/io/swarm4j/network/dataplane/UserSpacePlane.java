@@ -293,7 +293,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   }
 
   /**
-   * What has not drained in time goes on until the task has ended: told to stop, its program can
+   * What has not drained in time stays open until the task has ended: told to stop, its program can
    * still tell clients on kept connections to go elsewhere.
    */
   private void cutIfEnded(TaskId id) {

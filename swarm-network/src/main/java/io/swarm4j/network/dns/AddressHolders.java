@@ -33,7 +33,7 @@ public class AddressHolders {
    */
   public record Holder(Id id, List<NetworkId> networks) {}
 
-  /** Who has an address; null if nobody has. */
+  /** The holder of an address; null if it has none. */
   public @Nullable Holder holderOf(Ip address) {
     return holders.get(address);
   }

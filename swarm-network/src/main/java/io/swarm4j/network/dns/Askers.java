@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public interface Askers {
 
   /**
-   * Whether somebody has name servers of its own after this one. Its questions for names that are
+   * Whether a client has name servers of its own after this one. Its questions for names that are
    * none of the swarm's are refused, so that it asks them.
    */
   boolean hasOwnServers(Holder asker);
@@ -20,7 +20,7 @@ public interface Askers {
    * What holds for a container that was connected to networks after its creation.
    *
    * @param networks all of the swarm that it is on, whichever address it asks from
-   * @param resolver answers the names that are none of the swarm's; null if nobody special does
+   * @param resolver answers the names that are none of the swarm's; null if there is no special one
    */
   record Outlook(List<NetworkId> networks, @Nullable InetSocketAddress resolver) {
     /** Copies the list. */
@@ -29,9 +29,9 @@ public interface Askers {
     }
   }
 
-  /** Null for somebody who is on the networks of its task, and on no others. */
+  /** Null for a client that is on the networks of its task, and on no others. */
   @Nullable Outlook outlook(Holder asker);
 
-  /** Completes, within seconds, once somebody can use what it is told; answers wait for that. */
+  /** Completes, within seconds, once a client can use what it is told; answers wait for that. */
   CompletionStage<?> ready(Holder asker);
 }

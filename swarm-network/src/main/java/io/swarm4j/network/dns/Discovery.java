@@ -66,7 +66,7 @@ public final class Discovery implements NameResolver {
   /**
    * The same where the data plane does not hold every address that the state gives out.
    *
-   * @param held whether it holds one; no name stands for any other, which may belong to somebody
+   * @param held whether it holds one; no name stands for any other, which may belong to a host
    *     outside of the swarm
    */
   public Discovery(Supplier<? extends State> states, Predicate<Ip> held) {
@@ -114,7 +114,7 @@ public final class Discovery implements NameResolver {
    *
    * @param known whether it is a name of the swarm, as seen from the asker's networks
    * @param virtual whether the addresses are those of services, which stay as tasks change
-   * @param addresses without duplicates; empty for a service that nobody serves now
+   * @param addresses without duplicates; empty for a service without a backend now
    */
   public record Found(boolean known, boolean virtual, List<Ip> addresses) {
     static final Found NOTHING = new Found(false, false, List.of());

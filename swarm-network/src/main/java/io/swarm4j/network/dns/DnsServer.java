@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>PTR records of virtual addresses and of those of running tasks.
  * </ul>
  *
- * <p>Whoever asks from an address that a task has sees what is on that task's networks; anybody
- * else sees what the address that was asked is for. The address of a service may be remembered for
+ * <p>A client that asks from an address that a task has sees what is on that task's networks; any
+ * other sees what the address that was asked is for. The address of a service may be remembered for
  * a while, those of tasks may not: an answer never outlives its task.
  *
  * <p>It has one thread, a daemon. Thread-safe.
@@ -102,7 +102,7 @@ public final class DnsServer implements AutoCloseable {
    * @param name distinguishes its thread from those of other servers in this process
    * @param discovery what it answers from
    * @param holders who has which address, kept in step by the caller
-   * @param chance for the numbers of queries to upstream servers: nobody may foresee them
+   * @param chance for the numbers of queries to upstream servers: they must be unpredictable
    */
   public static Builder builder(
       String name, Discovery discovery, AddressHolders holders, Chance chance) {
@@ -241,7 +241,7 @@ public final class DnsServer implements AutoCloseable {
               udpForwarder.close();
             });
       } catch (RejectedExecutionException e) {
-        // Somebody else was faster.
+        // Another thread was faster.
       }
       Future<?> unused =
           loop.shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
@@ -275,8 +275,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /**
-     * Who is asked for names that are none of the swarm's, one after the other; by default nobody:
-     * such names then do not exist.
+     * The servers that are asked for names that are none of the swarm's, one after the other; by
+     * default none: such names then do not exist.
      */
     public Builder upstreams(List<InetSocketAddress> upstreams) {
       List<InetSocketAddress> fixed = List.copyOf(upstreams);
@@ -289,7 +289,9 @@ public final class DnsServer implements AutoCloseable {
       return this;
     }
 
-    /** What there is to know of those who ask; by default all are ready, and ask nobody else. */
+    /**
+     * What there is to know of those who ask; by default all are ready, and ask no other server.
+     */
     public Builder askers(Askers askers) {
       this.askers = askers;
       return this;

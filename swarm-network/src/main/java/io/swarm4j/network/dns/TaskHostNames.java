@@ -57,7 +57,9 @@ final class TaskHostNames {
     return begin == null ? "" : ContainerHostName.of(NameIndex.lower(begin.stripTrailing()), true);
   }
 
-  /** The service that a name would be of if nobody had chosen it: {@code web} for {@code web-2}. */
+  /**
+   * The service that a name would be of if it were a default name: {@code web} for {@code web-2}.
+   */
   static String serviceOf(String name) {
     return name.substring(0, Math.max(0, Math.max(name.lastIndexOf('-'), name.lastIndexOf('.'))));
   }

@@ -29,7 +29,7 @@ final class UdpForwarder implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UdpForwarder.class);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** Sockets for each upstream, each with a port that nobody can foresee. */
+  /** Sockets for each upstream, each with an unpredictable port. */
   private static final int SOCKETS = 4;
 
   private static final int MOST_UNDER_WAY = 4096;
@@ -85,7 +85,7 @@ final class UdpForwarder implements AutoCloseable {
       }
     }
 
-    /** One that can not tell does not speak for the others; its word counts if nobody can. */
+    /** One that can not tell does not speak for the others; its word counts if none can. */
     void hear(byte[] reply) {
       if (Upstreams.declines(reply)) {
         declined = reply;

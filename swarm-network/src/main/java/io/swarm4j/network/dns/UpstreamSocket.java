@@ -78,7 +78,7 @@ final class UpstreamSocket extends LoopSocket {
         buffer.clear();
       }
     } catch (IOException e) {
-      // Nobody listens there, as the network tells: those who wait need not wait any longer.
+      // No server listens there, as the network tells: those who wait need not wait any longer.
       log.debug("An upstream name server cannot be reached: {}", e.toString());
       List<Pending> waiting = new ArrayList<>(asked.values());
       asked.clear();

@@ -50,7 +50,7 @@ final class ServiceFrontends {
     return List.copyOf(frontends.found);
   }
 
-  /** Whether clients may be sent to a task: it runs, is ready, and nobody wants it to stop. */
+  /** Whether clients may be sent to a task: it runs, is ready, and is not meant to stop. */
   static boolean serves(Task task) {
     return task.status().isReady() && task.isDesiredAlive() && task.nodeId() != null;
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The addresses of all networks of a swarm, by network.
  *
- * <p>A network may have several pools. Whoever asks gets one address per address family that the
+ * <p>A network may have several pools. Each holder gets one address per address family that the
  * network has, from the first pool of the family that has one free.
  *
  * <p>Mutable and not thread-safe.
@@ -146,7 +146,7 @@ public final class AddressAllocator {
         .orElse(null);
   }
 
-  /** Who holds an address; null if nobody does. */
+  /** The holder of an address; null if it has none. */
   public @Nullable Id holder(NetworkId network, Ip ip) {
     AddressPool pool = poolOf(network, ip);
     return pool == null ? null : pool.holder(ip);

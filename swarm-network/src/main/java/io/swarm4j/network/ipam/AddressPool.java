@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * The addresses of one subnet, each with at most one holder.
  *
  * <p>Addresses are given out in ascending order; one that was freed comes to the end of a queue
- * that is drawn from only when no fresh address is left, so that whoever still remembers the last
- * holder has the longest possible time to forget it. Every operation takes constant time, however
- * full the pool is. At most the first 16,777,216 addresses of a range are given out unasked; others
- * can be reserved.
+ * that is drawn from only when no fresh address is left, so that a peer that still remembers the
+ * last holder has the longest possible time to forget it. Every operation takes constant time,
+ * however full the pool is. At most the first 16,777,216 addresses of a range are given out
+ * unasked; others can be reserved.
  *
  * <p>Mutable and not thread-safe.
  */
@@ -160,7 +160,7 @@ public final class AddressPool {
    * Takes note that {@code holder} has {@code ip}, which it was given in an earlier life of this
    * pool.
    *
-   * @return false if somebody else has it, or nobody can
+   * @return false if another holder has it, or it cannot be given out
    */
   public boolean restore(Ip ip, Id holder) {
     long offset = Ranges.offset(base, ip);
@@ -196,7 +196,7 @@ public final class AddressPool {
    * It is held by the service while it is not held by one of them.
    *
    * @param own tells the service's tasks, one of which may hold the address already
-   * @return false if somebody else has it, or nobody can
+   * @return false if another holder has it, or it cannot be given out
    */
   public boolean reserve(Ip ip, ServiceId service, Predicate<Id> own) {
     ServiceId reserved = reservations.get(ip);
@@ -251,7 +251,7 @@ public final class AddressPool {
     return true;
   }
 
-  /** As {@link #release}, for an address that nobody has used: it need not cool down. */
+  /** As {@link #release}, for an address that was never used: it need not cool down. */
   public void giveBack(Ip ip, Id holder) {
     if (release(ip, holder) && holder(ip) == null && isOpened(Ranges.offset(base, ip))) {
       int offset = (int) Ranges.offset(base, ip);

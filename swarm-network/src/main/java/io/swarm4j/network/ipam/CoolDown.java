@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.function.Supplier;
 
 /**
- * How long an address that was freed is given to nobody, so that whoever still remembers its last
+ * How long an address that was freed is not reused, so that a peer that still remembers its last
  * holder has forgotten it.
  *
  * @param length the time; zero for none

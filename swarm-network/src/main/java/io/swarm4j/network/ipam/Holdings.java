@@ -60,7 +60,7 @@ public record Holdings(Map<NetworkId, SortedMap<Ip, List<Id>>> addresses) {
 
   /**
    * Whether a task still has what it was given: it has not ended, and was not given up before it
-   * got a node, in which case nobody would ever report its end.
+   * got a node, in which case no agent would ever report its end.
    */
   public static boolean isHolder(Task task) {
     return !task.state().isTerminal()

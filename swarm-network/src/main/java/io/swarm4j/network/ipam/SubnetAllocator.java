@@ -20,7 +20,7 @@ public final class SubnetAllocator {
   private final List<Subnet> foreignRoutes;
   private final TreeMap<Ip, Taken> taken = new TreeMap<>();
 
-  /** Per pool and prefix, where the search goes on; nothing before it is free. */
+  /** Per pool and prefix, where the search continues; nothing before it is free. */
   private final Map<Hint, Ip> hints = new HashMap<>();
 
   /**

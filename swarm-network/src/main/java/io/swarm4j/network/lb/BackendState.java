@@ -57,7 +57,7 @@ final class BackendState {
     return idle;
   }
 
-  /** Forgets somebody who no longer waits. */
+  /** Forgets a waiter that no longer waits. */
   @SuppressWarnings("CollectionUndefinedEquality") // a waiter is equal to itself only
   void forget(CompletableFuture<Boolean> waiter) {
     waiters.remove(waiter);

@@ -196,7 +196,7 @@ public final class Balancer implements AutoCloseable {
       try {
         control.execute(reconciler::stop);
       } catch (RejectedExecutionException e) {
-        // Somebody else was faster; the wait below is all that is left to do.
+        // Another thread was faster; the wait below is all that is left to do.
       }
       for (ProxyLoop loop : loops) {
         Future<?> unused =

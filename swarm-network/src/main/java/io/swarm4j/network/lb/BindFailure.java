@@ -9,7 +9,7 @@ import java.net.InetSocketAddress;
  * @param frontend id of the frontend that wants it
  * @param address the address
  * @param cause what the operating system said; a {@link java.net.BindException} where the port is
- *     taken by somebody else, or the address is not one of this machine
+ *     taken by another socket, or the address is not one of this machine
  */
 public record BindFailure(String frontend, InetSocketAddress address, IOException cause) {
 

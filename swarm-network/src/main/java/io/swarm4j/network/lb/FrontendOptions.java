@@ -19,8 +19,8 @@ import java.time.Duration;
  * @param slowStart during which time the share of a new backend rises to its full one; zero for at
  *     once
  * @param proxyProtocolIn whether clients, which are other balancers, say in a PROXY protocol header
- *     of version 1 or 2 for whom they connect; who does not is reset. Only for addresses that
- *     nobody else can connect to: whoever can may claim any address
+ *     of version 1 or 2 for whom they connect; who does not is reset. Only for addresses that only
+ *     trusted clients can connect to: a client may claim any address
  */
 @RecordBuilder
 public record FrontendOptions(

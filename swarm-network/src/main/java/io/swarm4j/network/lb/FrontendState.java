@@ -41,7 +41,7 @@ final class FrontendState {
             List.copyOf(targets));
   }
 
-  /** Withdraws every backend; whoever still comes is reset. */
+  /** Withdraws every backend; any further connection is reset. */
   void retire() {
     route = Route.NOWHERE;
   }

@@ -14,7 +14,7 @@ interface Picker {
    * @param turn rises by one with each choice
    * @param client stands for the client's address
    * @param eligible who can be chosen at all
-   * @return null if nobody is eligible
+   * @return null if no backend is eligible
    */
   @Nullable Target pick(int turn, long client, Predicate<Target> eligible);
 
@@ -26,7 +26,7 @@ interface Picker {
     };
   }
 
-  /** Whoever is next; each stands in the schedule as often as its weight says, well spread. */
+  /** The next backend; each stands in the schedule as often as its weight says, well spread. */
   final class RoundRobin implements Picker {
     private static final int LONGEST = 4096;
 
@@ -48,7 +48,7 @@ interface Picker {
       return b == 0 ? a : gcd(b, a % b);
     }
 
-    /** Each time whoever is furthest behind its share. */
+    /** Each time the backend that is furthest behind its share. */
     private static Target[] spread(List<Target> targets, int length) {
       long sum = targets.stream().mapToLong(RoundRobin::weight).sum();
       long[] credit = new long[targets.size()];
@@ -77,7 +77,7 @@ interface Picker {
     }
   }
 
-  /** Whoever has the fewest connections for its weight. */
+  /** The backend with the fewest connections for its weight. */
   final class LeastConnections implements Picker {
     private final Target[] targets;
 

@@ -174,7 +174,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
 
   /**
    * Under load it does not wait as soon as nothing is left: to be woken up again costs time, and
-   * the sender's too. Whoever else wants the processor meanwhile gets it.
+   * the sender's too. Any other thread that wants the processor meanwhile gets it.
    */
   private void lookOn(int handled) {
     if (handled >= MANY) {

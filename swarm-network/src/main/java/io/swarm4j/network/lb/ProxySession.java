@@ -281,7 +281,7 @@ final class ProxySession {
     }
   }
 
-  /** Both sides see a reset, so that neither goes on using what the other has forgotten. */
+  /** Both sides see a reset, so that neither keeps using what the other has forgotten. */
   private void checkIdleness() {
     long left = idleNanos - (loop.ticker().nanoTime() - lastActive);
     if (left > 0) {

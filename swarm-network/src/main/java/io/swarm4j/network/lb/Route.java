@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What one configuration says of a frontend. Immutable, thread-safe. */
 final class Route {
-  /** Leads to nobody. */
+  /** Leads to no backend. */
   static final Route NOWHERE =
       new Route(Algorithm.ROUND_ROBIN, ProxyProtocol.NONE, FrontendOptions.NONE, List.of());
 

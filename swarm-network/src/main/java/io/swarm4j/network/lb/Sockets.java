@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes sockets of which nobody needs to know whether that went well. */
+/** Closes sockets and ignores failures. */
 final class Sockets {
   private static final Logger log = LoggerFactory.getLogger(Sockets.class);
 

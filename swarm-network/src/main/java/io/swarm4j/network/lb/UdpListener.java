@@ -137,7 +137,7 @@ final class UdpListener implements BoundSocket, Watcher {
     }
   }
 
-  /** Sends a datagram of a client to its backend; if nobody listens there, to the next. */
+  /** Sends a datagram of a client to its backend; if nothing listens there, to the next. */
   private void pass(InetSocketAddress client) {
     List<Backend> tried = List.of();
     while (true) {

@@ -52,7 +52,7 @@ public final class PortAllocator {
     record Granted(List<PortSpec> ports) implements Assignment {}
 
     /**
-     * Somebody has one of them; the service keeps what it had.
+     * Another holder has one of them; the service keeps what it had.
      *
      * @param port the port that can not be had
      * @param holder who has it
@@ -116,7 +116,7 @@ public final class PortAllocator {
   /**
    * Takes note of ports that a service was given in an earlier life of this object.
    *
-   * @return those that somebody else holds, and that it therefore does not get
+   * @return those that another holder has, and that it therefore does not get
    */
   public List<PortSpec> restore(ServiceId service, List<PortSpec> ports) {
     List<PortSpec> refused = new ArrayList<>();
@@ -282,7 +282,7 @@ public final class PortAllocator {
       return null;
     }
 
-    /** The next port that nobody has; 0 if there is none. */
+    /** The next free port; 0 if there is none. */
     int nextDynamic(Protocol protocol, Set<PortKey> taken) {
       int found = firstFree(cursor, protocol, taken);
       if (found > DYNAMIC_LAST) {

@@ -135,7 +135,7 @@ public final class Admission {
     return check;
   }
 
-  /** That nobody has typed some zeros too many; a service may stay as large as it is. */
+  /** Guards against some zeros too many; a service may stay as large as it is. */
   private void size(ServiceSpec spec, @Nullable ServiceId self, Check check) {
     Service present = self == null ? null : state.service(self);
     int limit = state.cluster().spec().replicaLimit();

@@ -59,8 +59,8 @@ public record Convergences(
   }
 
   /**
-   * Whether only a change of the state can bring an outcome. That is asked at each change, when
-   * nobody needs to know how many tasks run already.
+   * Whether only a change of the state can bring an outcome. That is asked at each change, when the
+   * number of running tasks is not needed.
    */
   private boolean isOnItsWay(Service service) {
     UpdateStatus update = service.updateStatus();
@@ -239,7 +239,7 @@ public record Convergences(
     return new Convergence.TimedOut(waited, 0, Tally.wanted(view, service), List.of(problem));
   }
 
-  /** Never is nothing said: what goes on may be no single task's doing. */
+  /** Always gives a reason, even if no single task is the cause. */
   private static Problem undecided(ServiceAccount account) {
     return new Problem(null, account.service().name(), TaskState.RUNNING, null, account.doing());
   }

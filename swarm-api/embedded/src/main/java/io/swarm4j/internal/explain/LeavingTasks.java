@@ -48,7 +48,7 @@ public final class LeavingTasks {
 
   /**
    * Not one that still waits for a node, that an unreachable node cannot report as ended, or that
-   * stands for a container of somebody else.
+   * stands for a standalone container.
    */
   private static boolean isThere(View view, Node node, Task task) {
     return !task.state().isBefore(TaskState.ASSIGNED)

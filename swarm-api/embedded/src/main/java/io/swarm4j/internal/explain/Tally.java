@@ -165,7 +165,7 @@ public record Tally(
     return task.status().isServing() && node != null && node.status().state() == NodeState.READY;
   }
 
-  /** Whether nobody has ended a task, nor was it lost with its node. */
+  /** Whether a task has ended without being stopped or lost with its node. */
   static boolean endedByItself(Task task) {
     return (task.state() == TaskState.COMPLETE
             || task.state() == TaskState.FAILED

@@ -41,7 +41,7 @@ public final class HistoryWords {
   /** Tasks that it has started away from their data, and where that is. */
   private final Map<TaskId, String> leftBehind = new HashMap<>();
 
-  /** Tasks that it has ended, by service and slot; null until somebody asks. */
+  /** Tasks that it has ended, by service and slot; null until first needed. */
   private @Nullable Map<List<Object>, Task> ended;
 
   /**
@@ -166,7 +166,7 @@ public final class HistoryWords {
               : Sentences.verb(is.state(), true);
       part = is.state().isAfter(TaskState.ASSIGNED) ? host(is.nodeId()) : "orchestrator";
     } else if (isGivenUp(was, is)) {
-      fields.add(new FieldChange("node", host(is.nodeId()), null)); // nobody knows what it does
+      fields.add(new FieldChange("node", host(is.nodeId()), null)); // its state is unknown
       text = "is being replaced";
       part = "orchestrator";
     } else if (was.desiredState() != is.desiredState()) {

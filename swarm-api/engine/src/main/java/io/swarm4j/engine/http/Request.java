@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param isFolder whether the path ends with a slash
  * @param query its parameters
  * @param headers first value of each header, by lower-case name
- * @param body its content; nobody changes it
+ * @param body its content; must not be modified
  */
 @SuppressWarnings("ArrayRecordComponent") // handed over once, and up to megabytes
 public record Request(

@@ -89,7 +89,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   @Override
   protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
     if (answering != null) {
-      outOfTurn = true; // while its answer streams: nobody reads that, so the connection will end
+      outOfTurn = true; // while its answer streams: it is never read, so the connection will end
       return;
     }
     if (part.decoderResult().isFailure()) {
@@ -318,6 +318,6 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
-    context.close(); // a connection reset, or a TLS handshake that failed: nobody is left to tell
+    context.close(); // a connection reset, or a failed TLS handshake: no client is left to tell
   }
 }

@@ -95,7 +95,7 @@ final class ResponseWriter {
     ChannelSink out = new ChannelSink(context.channel(), true, keep ? next : context::close);
     sink = out;
     try {
-      streamed.source().start(out); // whoever sees the head of the answer misses nothing after it
+      streamed.source().start(out); // a client that sees the head misses nothing after it
     } catch (RuntimeException failed) {
       var unused = context.close();
       throw failed;

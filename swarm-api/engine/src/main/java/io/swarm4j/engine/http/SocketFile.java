@@ -27,7 +27,7 @@ public final class SocketFile {
   private SocketFile() {}
 
   /**
-   * Refuses a path on which nobody can listen. Changes nothing.
+   * Refuses a path on which no server can listen. Changes nothing.
    *
    * @throws UnavailableException with the reason, and what to do
    */
@@ -59,7 +59,7 @@ public final class SocketFile {
     }
   }
 
-  /** Whether there is a socket on which nobody listens; refuses anything else that is there. */
+  /** Whether there is a socket on which no process listens; refuses anything else that is there. */
   private static boolean isStale(Path path) {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return false;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What {@code InitRequest} and {@code JoinRequest} of the Engine API say of a node. */
 public final class EntryJson {
-  /** What the docker CLI and docker-java send for listening where nobody has said. */
+  /** What the docker CLI and docker-java send as the listen address by default. */
   private static final Set<String> USUAL = Set.of("0.0.0.0:2377", "0.0.0.0");
 
   private static final Pattern WITH_PORT = Pattern.compile("\\[(.*)](?::\\d+)?|([^:]*):\\d+");

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The fields of a JSON object, read by name without regard to case, as Docker does.
  *
- * <p>Fields that nobody reads are passed over, as Docker does, with a warning by {@link #end};
- * those that say nothing (null, false, 0, empty) without one, since clients send them as a matter
- * of form. A value of a wrong type is refused with its place. Not thread-safe.
+ * <p>Fields that are never read are ignored, as Docker does, with a warning by {@link #end}; those
+ * that say nothing (null, false, 0, empty) without one, since clients send them as a matter of
+ * form. A value of a wrong type is refused with its place. Not thread-safe.
  */
 public final class Fields {
   private final String path;

@@ -10,7 +10,7 @@ import java.util.Locale;
 /**
  * Puts the swarm's name server before the engine's, in a container that was not created for
  * networks of the swarm. An engine fixes the servers to which it forwards when it creates a
- * container, and asks them from the host, where nobody can tell whose question it is.
+ * container, and asks them from the host, where a query cannot be traced to its container.
  *
  * <p>So the container's questions are led to the node's server, which hands those that it cannot
  * answer back to the engine's, by a port of the container that only the node reaches.

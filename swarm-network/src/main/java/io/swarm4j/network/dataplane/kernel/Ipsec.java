@@ -44,8 +44,8 @@ final class Ipsec {
   }
 
   /**
-   * Begins what the new configuration asks for; what the old one does goes on, so that no packet
-   * leaves unencrypted and none is lost that somebody sends by the old keys.
+   * Begins what the new configuration asks for; what the old one does continues, so that no packet
+   * leaves unencrypted and none is lost that another node sends by the old keys.
    */
   void begin(Encryption before, Encryption after, EncryptionTable table, EncryptionTable next) {
     List<String> changes = new ArrayList<>();

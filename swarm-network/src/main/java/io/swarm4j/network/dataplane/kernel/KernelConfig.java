@@ -101,9 +101,9 @@ public record KernelConfig(
    * @param subnet its addresses
    * @param address this node's own address on it, and the gateway of the tasks here
    * @param ipv6 the same of IPv6, with the length of the prefix; null if it has none
-   * @param remotes whoever is on it at other nodes, in the order of their addresses
+   * @param remotes its endpoints at other nodes, in the order of their addresses
    * @param encrypted whether packets between nodes are
-   * @param internal whether it leads nowhere else; up to whoever gives tasks their routes
+   * @param internal whether it leads nowhere else; up to the runtime that gives tasks their routes
    * @param pathMtu the longest packet between nodes, where that is less than their interfaces say;
    *     else 0
    */
@@ -167,7 +167,7 @@ public record KernelConfig(
    * An address on an overlay that is at another node.
    *
    * @param address the address of a task, or that node's own
-   * @param link the IPv4 address of whoever has it, from which the link-layer address follows
+   * @param link the IPv4 address of its holder, from which the link-layer address follows
    * @param node the node's address on the network between the nodes
    */
   public record Remote(Ip address, Ip link, Ip node) {
@@ -192,7 +192,7 @@ public record KernelConfig(
       targets = List.copyOf(targets);
     }
 
-    /** Where it is open, whoever serves it. */
+    /** Where it is open, regardless of its backends. */
     PublishedPort withoutTargets() {
       return new PublishedPort(bind, protocol, port, List.of());
     }

@@ -390,7 +390,7 @@ public final class KernelNode {
 
   /**
    * Comes after an engine has made or removed a network. It makes a bridge of its own if the
-   * overlay's has just gone, and takes that away with the network, whoever uses it by then.
+   * overlay's has just gone, and takes that away with the network, even if it is in use by then.
    *
    * @return completes once the overlays in force are whole, or are being put in place anew
    */

@@ -162,8 +162,8 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * Lets encrypted overlays go on sending where the keys have not changed for too many packets.
-   * Once a minute is often enough.
+   * Lets encrypted overlays keep sending where the keys have not changed for too many packets. Once
+   * a minute is often enough.
    *
    * @return how many associations were made anew
    */
@@ -292,7 +292,7 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
-   * The link-layer address that whoever has an IPv4 address on an overlay must have: other nodes
+   * The link-layer address that the holder of an IPv4 address on an overlay must have: other nodes
    * send to it without asking.
    */
   public static String linkAddress(Ip address) {
@@ -323,7 +323,7 @@ public final class KernelPlane implements AutoCloseable {
     HostCheck.require(new NamespaceTools(host, new ProcessCommands(PATIENCE)));
   }
 
-  /** Ends the work; what is in force stays so, and traffic goes on. */
+  /** Ends the work; what is in force stays so, and traffic continues. */
   @Override
   public void close() {
     if (!closed) {

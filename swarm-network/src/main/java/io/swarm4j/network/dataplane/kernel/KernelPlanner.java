@@ -102,7 +102,7 @@ final class KernelPlanner {
         state.cluster().spec().dataPathPort());
   }
 
-  /** Notes whose task it is; null for nobody's any more. */
+  /** Notes whose task it is; null if it has no owner any more. */
   void know(TaskId task, @Nullable Latecomer container) {
     latecomers.compute(task, (id, before) -> container);
   }

@@ -143,7 +143,7 @@ final class KernelState {
     EncryptionTable table = EncryptionTable.of(before, port(before));
     EncryptionTable nextTable = EncryptionTable.of(after, port(after));
     ipsec.begin(last, next, table, nextTable);
-    // First nobody is sent to who has gone, and last the ways to who has come are taken into use.
+    // First traffic to removed endpoints stops, and last the routes to new ones take effect.
     devices.change(before.overlays(), after.overlays(), port(after));
     NatTable old = NatTable.ofHost(before.without(after));
     NatTable fresh = NatTable.ofHost(after.without(before));

@@ -27,7 +27,7 @@ final class Locations {
   /**
    * Where an address is.
    *
-   * @param link the IPv4 address of whoever has it; if it has none, the address itself
+   * @param link the IPv4 address of its holder; if it has none, the address itself
    */
   record Place(NodeId node, Ip link) {}
 

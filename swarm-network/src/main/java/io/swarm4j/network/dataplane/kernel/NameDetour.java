@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface NameDetour permits BeforeEngine, Redirect {
 
-  /** Who answers the names that are none of the swarm's; null for whoever does so for tasks. */
+  /** The resolver for the names that are none of the swarm's; null for the one that tasks use. */
   @Nullable InetSocketAddress wayBack();
 
   /** The commands that add it to the table of the container. */

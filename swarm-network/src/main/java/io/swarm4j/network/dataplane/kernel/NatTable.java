@@ -141,7 +141,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** A published port led to a task: if elsewhere, its replies have to come back through here. */
   private static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
 
-  /** A task talks to somebody outside, who does not know the way to an overlay. */
+  /** A task talks to an external host, which does not know the way to an overlay. */
   private static final String LEAVES =
       " saddr @" + SUBNETS + " oifname != \"lo\" oifname != \"s4jb*\" masquerade";
 
@@ -157,7 +157,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
               + " brief { protocol tcp; l3proto ip; policy = { time_wait : 1, close : 1 }; }",
           "insert rule ip " + NAME + " postrouting " + FROM_MESH + " ct timeout set \"brief\"");
 
-  /** Virtual addresses that nobody serves. */
+  /** Virtual addresses without a backend. */
   private static final String UNSERVED = "unserved";
 
   /** A kind of entries: how it is keyed, and how a packet is translated by it. */
@@ -376,7 +376,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     commands.addAll(family.addNat(hook, hook, priority, rules));
   }
 
-  /** Else a client would wait for somebody to say that he has the address. */
+  /** Else a client would wait for a host to claim the address. */
   private void createRefusal(List<String> commands) {
     add("set", UNSERVED, " { type " + family.type + "; }", commands);
     String reject = family.word + " daddr @" + UNSERVED + " reject";

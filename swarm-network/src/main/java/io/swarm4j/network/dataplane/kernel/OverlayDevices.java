@@ -12,8 +12,8 @@ import java.util.Locale;
  * The bridges and VXLAN devices of a node, with the entries that tell where each address is.
  *
  * <p>The VXLAN device learns nothing and floods nothing: it answers who has an address of another
- * node, and sends to the one node that has it. The link-layer address of whoever is on an overlay
- * follows from the address, so it need not be told to anybody.
+ * node, and sends to the one node that has it. The link-layer address of an endpoint on an overlay
+ * follows from the address, so it need not be announced.
  */
 final class OverlayDevices {
   /** What VXLAN over IPv4 adds to each packet, in bytes. */
@@ -21,7 +21,7 @@ final class OverlayDevices {
 
   private OverlayDevices() {}
 
-  /** The link-layer address of whoever has {@code ip} on an overlay. */
+  /** The link-layer address of the holder of {@code ip} on an overlay. */
   static String linkAddress(Ip ip) {
     long bits = ip.lo();
     return String.format(
@@ -125,8 +125,8 @@ final class OverlayDevices {
   record Entries(List<String> ip, List<String> bridge) {}
 
   /**
-   * Both lists are in the order of their addresses. Whoever has an IPv6 address has one of IPv4,
-   * too, and with it the entry that tells at which node its link-layer address is.
+   * Both lists are in the order of their addresses. An endpoint with an IPv6 address has one of
+   * IPv4, too, and with it the entry that tells at which node its link-layer address is.
    */
   static Entries changes(List<Remote> before, Overlay overlay) {
     String vxlan = overlay.vxlan();

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 /**
  * The part of a {@link NatTable} that balances flows of datagrams anew once their task is gone.
  *
- * <p>Connection tracking keeps a flow where it is for as long as its sender goes on, and nft cannot
- * delete a flow. It can put the flow's next packets into another zone, where they begin a new one.
- * The packet that shows a flow to be stale still goes the former way.
+ * <p>Connection tracking keeps a flow where it is for as long as its sender keeps sending, and nft
+ * cannot delete a flow. It can put the flow's next packets into another zone, where they begin a
+ * new one. The packet that shows a flow to be stale still goes the former way.
  */
 final class StaleFlows {
   /** Virtual addresses or published ports, each with an endpoint that has just left it. */

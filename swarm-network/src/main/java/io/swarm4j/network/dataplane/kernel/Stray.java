@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * The host's end of a task's interface that is not on the bridge of its overlay in hairpin mode.
  *
- * <p>It loses its place there when somebody deletes the bridge, and does not get it back with a new
- * one. An engine puts it there without that mode, in which case a task that calls a published port
- * of its own node gets no answer whenever it is chosen itself.
+ * <p>It loses its place there when the bridge is deleted, and does not get it back with a new one.
+ * An engine puts it there without that mode, in which case a task that calls a published port of
+ * its own node gets no answer whenever it is chosen itself.
  */
 record Stray(String task, Link interfaceOfHost, Overlay overlay) {
 

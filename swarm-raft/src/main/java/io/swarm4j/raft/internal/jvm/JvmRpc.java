@@ -112,7 +112,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     return elsewhere(() -> installSnapshotHere(request));
   }
 
-  /** The same on the caller's thread, which nobody interrupts. */
+  /** The same on the caller's thread, which is never interrupted. */
   InstallSnapshotReplyProto installSnapshotHere(InstallSnapshotRequestProto request)
       throws IOException {
     return peer(request.getServerRequest()).installSnapshot(request);
@@ -125,7 +125,7 @@ final class JvmRpc implements RaftServerRpc, RaftServerAsynchronousProtocol {
     return elsewhere(() -> peer.startLeaderElection(request));
   }
 
-  /** On the caller's thread, which nobody may interrupt. */
+  /** On the caller's thread, which must not be interrupted. */
   @Override
   public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
       AppendEntriesRequestProto request) throws IOException {

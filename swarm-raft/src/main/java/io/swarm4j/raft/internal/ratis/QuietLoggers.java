@@ -17,7 +17,7 @@ final class QuietLoggers {
   private static final String RATIS = "org.apache.ratis";
   private static final String SIMPLE = "org.slf4j.simpleLogger.log." + RATIS;
 
-  /** Held, since the platform forgets levels of loggers that nobody holds. */
+  /** Held, since the platform forgets levels of loggers that are not referenced. */
   private static final List<java.util.logging.Logger> HELD =
       List.of(
           java.util.logging.Logger.getLogger(RATIS),
