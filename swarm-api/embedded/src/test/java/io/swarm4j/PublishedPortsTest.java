@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmTask;
 import io.swarm4j.model.EndpointSpec;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What a client outside the swarm meets at the published ports of its nodes. */
 @Timeout(120)
+@Tag("slow")
 class PublishedPortsTest {
   private static final int PORT = 7000;
   private static final Duration LONG = Duration.ofSeconds(60);

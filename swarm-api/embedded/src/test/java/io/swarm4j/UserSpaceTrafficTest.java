@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
@@ -55,6 +56,7 @@ import org.junit.jupiter.api.Timeout;
  * that the kernel's is to pass on Docker hosts.
  */
 @Timeout(180)
+@Tag("slow")
 class UserSpaceTrafficTest {
   private static final int PORT = 7000;
   private static final Duration LONG = Duration.ofSeconds(120);

@@ -1,5 +1,6 @@
 package io.swarm4j.raft;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.time.RealTime;
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A swarm of three managers in one JVM, whose first start was cut short. */
+@Tag("slow")
 class JvmRaftLogsTest {
   private static final List<String> ALL = List.of("m1", "m2", "m3");
 

@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.KeyRing;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member that cannot continue recovers by itself, or says that it has failed. */
 @Timeout(60)
+@Tag("slow")
 class MemberFailureTest {
   @TempDir private Path directory;
   private TestGroup group;

@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -9,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulator finds what is built into the engine on purpose, and shows it briefly. */
+@Tag("slow")
 class DefectsTest {
   private static final long MOST_SEEDS = 1_000;
 

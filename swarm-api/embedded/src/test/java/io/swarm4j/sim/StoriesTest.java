@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.testing.Feature;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The whole engine in every kind of story, from some seeds; more of them by the command line. */
+@Tag("slow")
 class StoriesTest {
   private static final int SEEDS = 20;
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.exception.ConflictException;
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** docker-java drives a swarm, as its users' programs do. */
 @Timeout(120)
+@Tag("slow")
 class DockerJavaTest {
   @TempDir private Path folder;
   private Swarm swarm;

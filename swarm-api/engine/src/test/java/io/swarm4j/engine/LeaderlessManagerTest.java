@@ -3,6 +3,7 @@ package io.swarm4j.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A manager that has lost the quorum still answers for itself. */
 @Timeout(120)
+@Tag("slow")
 class LeaderlessManagerTest {
   private static final JvmImage GREETER =
       task -> {

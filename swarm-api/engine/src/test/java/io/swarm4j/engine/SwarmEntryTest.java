@@ -3,6 +3,7 @@ package io.swarm4j.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.ClusterSpec;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is said when a node begins or joins a swarm. */
 @Timeout(120)
+@Tag("slow")
 class SwarmEntryTest {
   @TempDir private Path folder;
   private final Deque<AutoCloseable> open = new ArrayDeque<>();

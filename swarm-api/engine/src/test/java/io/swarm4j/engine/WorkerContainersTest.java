@@ -3,6 +3,7 @@ package io.swarm4j.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.ClusterSpec;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A worker without a container engine answers for its own tasks. */
 @Timeout(120)
+@Tag("slow")
 class WorkerContainersTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

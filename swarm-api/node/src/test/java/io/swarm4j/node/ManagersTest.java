@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @Timeout(240)
+@Tag("slow")
 class ManagersTest {
   @TempDir Path root;
   private TestNodes nodes;

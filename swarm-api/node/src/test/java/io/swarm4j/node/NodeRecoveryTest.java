@@ -3,6 +3,7 @@ package io.swarm4j.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.Convergence;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do when a majority of the managers is lost, or all of them. */
 @Timeout(240)
+@Tag("slow")
 class NodeRecoveryTest {
   @TempDir Path root;
   private TestNodes nodes;

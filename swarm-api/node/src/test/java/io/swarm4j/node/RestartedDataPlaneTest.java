@@ -2,6 +2,7 @@ package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.IdleDataPlane;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.model.NodeId;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the data plane of a manager goes by when its process starts again. */
 @Timeout(60)
+@Tag("slow")
 class RestartedDataPlaneTest {
   @TempDir Path folder;
 

@@ -2,6 +2,7 @@ package io.swarm4j.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.Container;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tasks that are processes move without a gap; each of them notes its start and its end. */
 @Timeout(60)
+@Tag("slow")
 class MovingProcessesTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final String NOTE_LIFE =

@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.IdleDataPlane;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
@@ -31,6 +32,7 @@ import picocli.CommandLine;
 
 /** What an operator asks of a node that runs. */
 @Timeout(120)
+@Tag("slow")
 class OperatorCommandsTest {
   @TempDir Path folder;
 

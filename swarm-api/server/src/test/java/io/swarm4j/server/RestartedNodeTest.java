@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.MonitorApi;
@@ -29,6 +30,7 @@ import picocli.CommandLine;
 
 /** A node that starts again with the settings that it was founded with, and is in trouble. */
 @Timeout(120)
+@Tag("slow")
 class RestartedNodeTest {
   @TempDir Path folder;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.testing.FuzzTest;
 import io.swarm4j.testing.Mutations;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Interrupted writes are cut off, damage is refused, and what is replayed is always right. */
+@Tag("slow")
 class DamageTest {
   private static final OpenOptions OPTIONS =
       OpenOptions.defaults().segmentBytes(1_024).preallocatedBytes(256);

@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.testing.Feature;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(60)
 @ParameterizedClass
 @MethodSource("io.swarm4j.network.lb.BalancerFixture#transports")
+@Tag("slow")
 class BalancerReconfigurationTest {
   @Parameter Transport transport;
 

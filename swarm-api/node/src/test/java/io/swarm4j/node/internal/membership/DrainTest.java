@@ -4,6 +4,7 @@ import static io.swarm4j.node.TestNodes.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is about to stop gives its tasks away first. */
 @Timeout(120)
+@Tag("slow")
 class DrainTest {
   @TempDir Path folder;
   private TestNodes nodes;

@@ -94,6 +94,7 @@ import org.slf4j.LoggerFactory;
 
 /** Whoever does not belong in is told why, and the swarm serves on. */
 @Timeout(180)
+@Tag("slow")
 class IntrudersTest {
   private static final Duration CALL = Duration.ofSeconds(20);
   private static final AtomicInteger TESTS = new AtomicInteger();
