@@ -1,10 +1,10 @@
 package io.swarm4j.raft;
 
-import org.junit.jupiter.api.Tag;
 import io.swarm4j.time.RealTime;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

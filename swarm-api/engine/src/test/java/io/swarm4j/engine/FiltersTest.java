@@ -3,6 +3,7 @@ package io.swarm4j.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.testing.Feature;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -156,10 +157,21 @@ class FiltersTest {
   @Test
   @Feature("R03")
   void containersByTheirPorts() {
-    create(
+    String service =
         ApiFixture.service("open", 1, "", "")
-            .replace(",\n\"EndpointSpec\":{\"Mode\":\"vip\"}", PORTS),
-        "open");
+            .replace(",\n\"EndpointSpec\":{\"Mode\":\"vip\"}", PORTS);
+    assertThat(fixture.post("/services/create", service).status()).isEqualTo(201);
+    // It never listens, so it runs but does not converge.
+    assertThat(
+            fixture.swarm.await(
+                view ->
+                    view.tasks().stream()
+                        .anyMatch(
+                            task ->
+                                view.nameOf(task).startsWith("open.")
+                                    && task.state() == TaskState.RUNNING),
+                Duration.ofSeconds(60)))
+        .isTrue();
     String open = containers("", ",\"name\":[\"^open\\\\.1\\\\.\"]").get(0);
     for (String found :
         List.of("publish\":[\"28081", "publish\":[\"28000-28100/tcp", "expose\":[\"3000")) {
