@@ -230,6 +230,12 @@
                 <binaryCompatible>true</binaryCompatible>
                 <sourceCompatible>true</sourceCompatible>
               </overrideCompatibilityChangeParameter>
+              <!-- Reported of new records, which cannot be extended. A new method of an interface is reported there. -->
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
             </overrideCompatibilityChangeParameters>
             <skipHtmlReport>true</skipHtmlReport>
             <skipXmlReport>true</skipXmlReport>
