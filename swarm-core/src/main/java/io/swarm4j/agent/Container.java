@@ -100,6 +100,11 @@ public interface Container {
     return List.of();
   }
 
+  /** Whether it listens on a TCP port by now. By default, a probe connects to the port. */
+  default CompletionStage<Boolean> listensOn(int port, Duration timeout) {
+    return probe(new Probe.Tcp(port), timeout).thenApply(ProbeResult::healthy);
+  }
+
   /**
    * Follows a check that what runs the task does by itself, as a container engine does with
    * commands.

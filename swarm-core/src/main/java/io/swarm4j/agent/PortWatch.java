@@ -1,6 +1,5 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -63,10 +62,10 @@ final class PortWatch implements AutoCloseable {
     }
     if (port != null) {
       container
-          .probe(new Probe.Tcp(port), TIMEOUT)
+          .listensOn(port, TIMEOUT)
           .whenComplete(
-              (result, failure) ->
-                  loop.execute(() -> probed(port, failure == null && result.healthy())));
+              (open, failure) ->
+                  loop.execute(() -> probed(port, failure == null && open)));
     }
   }
 

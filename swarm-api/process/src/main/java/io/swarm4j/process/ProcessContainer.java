@@ -16,6 +16,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.ListeningSockets;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -217,6 +218,18 @@ final class ProcessContainer extends SteppedContainer {
           runtime.forget(this);
           return null;
         });
+  }
+
+  @Override
+  public CompletionStage<Boolean> listensOn(int port, Duration timeout) {
+    return work.callWithin(
+        timeout,
+        () -> {
+          InetSocketAddress own = TaskAddresses.own(context, port);
+          return ListeningSockets.include(own)
+              .orElseGet(() -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout).healthy());
+        },
+        () -> false);
   }
 
   @Override

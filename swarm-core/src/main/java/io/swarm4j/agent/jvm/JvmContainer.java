@@ -17,6 +17,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.jvm.JvmImages.Entry;
+import io.swarm4j.agent.internal.ListeningSockets;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -287,6 +288,18 @@ final class JvmContainer extends SteppedContainer {
     if (task != null) {
       task.onPort(listener);
     }
+  }
+
+  @Override
+  public CompletionStage<Boolean> listensOn(int port, Duration timeout) {
+    return work.callWithin(
+        timeout,
+        () -> {
+          InetSocketAddress own = TaskAddresses.own(context, port);
+          return ListeningSockets.include(own)
+              .orElseGet(() -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout).healthy());
+        },
+        () -> false);
   }
 
   @Override

@@ -1,0 +1,67 @@
+package io.swarm4j.agent.internal;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Looks a listening TCP socket up in the tables of Linux. Unlike a probe's connection, this goes
+ * unnoticed by a server, which may serve a single client or fail on one that sends nothing.
+ */
+public final class ListeningSockets {
+  private static final List<Path> TABLES =
+      List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
+  private static final String LISTEN = "0A";
+
+  private ListeningSockets() {}
+
+  /**
+   * Whether a socket accepts connections to an address. Blocks.
+   *
+   * @return empty if the system has no such tables, or the address may be in another namespace
+   */
+  public static Optional<Boolean> include(InetSocketAddress address) {
+    return address.getAddress().isLoopbackAddress() ? include(address, TABLES) : Optional.empty();
+  }
+
+  static Optional<Boolean> include(InetSocketAddress address, List<Path> tables) {
+    boolean filled = false; // some emulations of Linux have tables that stay empty
+    for (Path table : tables) {
+      try (BufferedReader rows = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {
+        rows.readLine(); // the heading
+        for (String row = rows.readLine(); row != null; row = rows.readLine()) {
+          filled = true;
+          String[] cells = row.strip().split(" +", 5);
+          if (cells.length > 3 && cells[3].equals(LISTEN) && accepts(cells[1], address)) {
+            return Optional.of(true);
+          }
+        }
+      } catch (IOException absent) {
+        // not Linux, or no IPv6
+      }
+    }
+    return filled ? Optional.of(false) : Optional.empty();
+  }
+
+  /** {@code local} is ADDRESS:PORT in hexadecimal, the address as words in the machine's order. */
+  private static boolean accepts(String local, InetSocketAddress wanted) throws IOException {
+    int colon = local.indexOf(':');
+    if (Integer.parseInt(local.substring(colon + 1), 16) != wanted.getPort()) {
+      return false;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
+    for (int at = 0; at < colon; at += 8) {
+      bytes.putInt(Integer.parseUnsignedInt(local.substring(at, at + 8), 16));
+    }
+    InetAddress bound = InetAddress.getByAddress(bytes.array());
+    return bound.isAnyLocalAddress() || bound.equals(wanted.getAddress());
+  }
+}
