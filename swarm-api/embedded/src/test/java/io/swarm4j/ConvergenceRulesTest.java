@@ -43,8 +43,6 @@ class ConvergenceRulesTest {
       SimulatedSwarm.builder()
           .managers(3)
           .workers(2)
-          .image("deaf", SimulatedImage.builder().listenDelay(Duration.ofDays(9)).build())
-          .image("late", SimulatedImage.builder().listenDelay(ofSeconds(20)).build())
           .image("broken", SimulatedImage.exits(ofMillis(20), 1))
           .image("crashes:2", SimulatedImage.exits(ofSeconds(2), 1))
           .image("crashes:20", SimulatedImage.exits(ofSeconds(20), 1))
@@ -192,7 +190,7 @@ class ConvergenceRulesTest {
   @ParameterizedTest
   @EnumSource(Kind.class)
   void aTaskThatDoesNotListenIsNotDoneAndNamesThePort(Kind kind) {
-    services.create(kind.of("deaf").withPort(8080, 80));
+    services.create(kind.of("app").withEnv(SimulatedImage.LISTEN_DELAY, "P9D").withPort(8080, 80));
 
     assertThat(services.await("web", ofMinutes(1)))
         .isInstanceOf(TimedOut.class)
@@ -205,7 +203,8 @@ class ConvergenceRulesTest {
   @ParameterizedTest
   @EnumSource(Kind.class)
   void aTaskThatListensLateIsDoneThen(Kind kind) {
-    services.create(kind.of("late").withPort(8080, 80));
+    services.create(
+        kind.of("app").withEnv(SimulatedImage.LISTEN_DELAY, "PT20S").withPort(8080, 80));
 
     assertThat(timeOf(() -> assertConvergesTo(5))).isBetween(ofSeconds(20), ofSeconds(23));
   }

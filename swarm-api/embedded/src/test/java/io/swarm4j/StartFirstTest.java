@@ -42,12 +42,7 @@ class StartFirstTest {
       UpdatePolicy.builder().order(UpdateOrder.START_FIRST).build();
 
   private final SimulatedSwarm sim =
-      SimulatedSwarm.builder()
-          .workers(2)
-          .nodeResources(Resources.of(4, 4 * GIB))
-          .image("late", SimulatedImage.builder().listenDelay(LISTENS_AFTER).build())
-          .image("deaf", SimulatedImage.builder().listenDelay(Duration.ofDays(9)).build())
-          .start();
+      SimulatedSwarm.builder().workers(2).nodeResources(Resources.of(4, 4 * GIB)).start();
   private final Swarm swarm = sim.swarm();
   private final Services services = swarm.services();
   private final Map<TaskId, Duration> started = new HashMap<>();
@@ -60,6 +55,7 @@ class StartFirstTest {
   private static ServiceSpec web(boolean global) {
     ServiceSpec spec =
         ServiceSpec.of("web", "late:1")
+            .withEnv(SimulatedImage.LISTEN_DELAY, LISTENS_AFTER.toString())
             .withPort(8080, 80)
             .withUpdate(START_FIRST)
             .withRollback(START_FIRST);
@@ -176,7 +172,7 @@ class StartFirstTest {
   void aReleaseThatNeverListensReplacesNoTask(boolean global) {
     List<TaskId> old = run(web(global));
 
-    services.update("web", spec -> spec.withImage("deaf"));
+    services.update("web", spec -> spec.withEnv(SimulatedImage.LISTEN_DELAY, "P9D"));
 
     assertThat(services.await("web", ofMinutes(5)))
         .asString()

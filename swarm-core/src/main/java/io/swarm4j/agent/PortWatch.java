@@ -64,8 +64,7 @@ final class PortWatch implements AutoCloseable {
       container
           .listensOn(port, TIMEOUT)
           .whenComplete(
-              (open, failure) ->
-                  loop.execute(() -> probed(port, failure == null && open)));
+              (open, failure) -> loop.execute(() -> probed(port, failure == null && open)));
     }
   }
 

@@ -39,11 +39,9 @@ final class ConvergenceStory extends Story {
     super(plan, chance);
   }
 
-  /** One that listens late, and one that crashes after an update has stopped watching it. */
+  /** One that crashes after an update has stopped watching it. */
   static SimulationOptions.Builder images(SimulationOptions.Builder swarm) {
-    return swarm
-        .image("late", SimulatedImage.builder().listenDelay(Duration.ofSeconds(6)).build())
-        .image("crashing", SimulatedImage.exits(Duration.ofSeconds(8), 1));
+    return swarm.image("crashing", SimulatedImage.exits(Duration.ofSeconds(8), 1));
   }
 
   void write() {
@@ -158,7 +156,8 @@ final class ConvergenceStory extends Story {
             .order(any(List.of(UpdateOrder.values())))
             .failureAction(any(List.of(FailureAction.values())))
             .build();
-    return ServiceSpec.of(name, image).withUpdate(policy).withRollback(policy);
+    ServiceSpec spec = ServiceSpec.of(name, image).withUpdate(policy).withRollback(policy);
+    return image.startsWith("late:") ? spec.withEnv(SimulatedImage.LISTEN_DELAY, "PT6S") : spec;
   }
 
   private static UnaryOperator<ServiceSpec> on(String node) {

@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class SimulatedContainer implements Container {
   private final SimulatedRuntime runtime;
   private final TaskContext context;
   private final SimulatedImage behaviour;
+  private final @Nullable Duration listenDelay;
   private @Nullable CompletableFuture<Void> prepared;
   private @Nullable CompletableFuture<ContainerStatus> started;
   private @Nullable CompletableFuture<Exit> ended;
@@ -56,6 +58,17 @@ final class SimulatedContainer implements Container {
     this.runtime = runtime;
     this.context = context;
     this.behaviour = behaviour;
+    this.listenDelay = listenDelay(context);
+  }
+
+  private static @Nullable Duration listenDelay(TaskContext context) {
+    String text = context.service().task().container().env().get(SimulatedImage.LISTEN_DELAY);
+    try {
+      return text == null ? null : Duration.parse(text);
+    } catch (DateTimeParseException malformed) {
+      throw new IllegalArgumentException(
+          SimulatedImage.LISTEN_DELAY + " must be a duration such as PT6S", malformed);
+    }
   }
 
   @Override
@@ -79,9 +92,8 @@ final class SimulatedContainer implements Container {
 
   @Override
   public List<Integer> awaitedPorts() {
-    Duration delay = behaviour.listenDelay();
-    if (delay == null
-        || (startedAt != null && !runtime.loop().now().isBefore(startedAt.plus(delay)))) {
+    if (listenDelay == null
+        || (startedAt != null && !runtime.loop().now().isBefore(startedAt.plus(listenDelay)))) {
       return List.of();
     }
     TreeSet<Integer> ports = new TreeSet<>(context.service().task().container().exposedPorts());

@@ -19,8 +19,6 @@ import org.jspecify.annotations.Nullable;
  * @param ignoresStop whether it runs on until it is killed
  * @param unhealthyAfter time after the start from which its probes fail; null stands for never
  * @param health the health check that the image brings along; null for none
- * @param listenDelay time after the start from which it listens on its declared ports; null stands
- *     for none
  */
 @RecordBuilder
 public record SimulatedImage(
@@ -33,12 +31,17 @@ public record SimulatedImage(
     @Nullable Duration stopDelay,
     boolean ignoresStop,
     @Nullable Duration unhealthyAfter,
-    @Nullable HealthCheck health,
-    @Nullable Duration listenDelay)
+    @Nullable HealthCheck health)
     implements SimulatedImageBuilder.With {
 
   /** Does everything at once, and runs for ever. */
   public static final SimulatedImage INSTANT = builder().build();
+
+  /**
+   * The variable that tells a simulated task how long after its start it listens on its declared
+   * ports, such as {@code PT6S}. Without it, a task listens at once.
+   */
+  public static final String LISTEN_DELAY = "SIMULATED_LISTEN_DELAY";
 
   public SimulatedImage {
     Check.of("SimulatedImage")
@@ -46,38 +49,11 @@ public record SimulatedImage(
         .duration(startDelay, "startDelay")
         .duration(exitAfter, "exitAfter")
         .duration(stopDelay, "stopDelay")
-        .duration(listenDelay, "listenDelay")
         .duration(unhealthyAfter, "unhealthyAfter")
         .that(
             prepareFailure >= 0 && prepareFailure <= 1, "prepareFailure", prepareFailure, "0 to 1")
         .that(startFailure >= 0 && startFailure <= 1, "startFailure", startFailure, "0 to 1")
         .orThrow();
-  }
-
-  /** An image whose tasks listen as soon as they have started. */
-  public SimulatedImage(
-      @Nullable Duration prepareDelay,
-      @Nullable Duration startDelay,
-      double prepareFailure,
-      double startFailure,
-      @Nullable Duration exitAfter,
-      int exitCode,
-      @Nullable Duration stopDelay,
-      boolean ignoresStop,
-      @Nullable Duration unhealthyAfter,
-      @Nullable HealthCheck health) {
-    this(
-        prepareDelay,
-        startDelay,
-        prepareFailure,
-        startFailure,
-        exitAfter,
-        exitCode,
-        stopDelay,
-        ignoresStop,
-        unhealthyAfter,
-        health,
-        null);
   }
 
   /** Starts from {@link #INSTANT}. */
