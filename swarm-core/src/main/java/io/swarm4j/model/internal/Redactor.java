@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -122,7 +124,13 @@ public final class Redactor {
   public String redact(String original) {
     String text = Disclosure.withoutCredentials(original);
     Quotations quotations = new Quotations(text);
-    values.forEach(value -> quotations.find(value.getKey(), value.getValue()));
+    Set<String> known = new HashSet<>(shown);
+    for (Map.Entry<String, String> value : values) {
+      if (!known.contains(
+          value.getValue())) { // such as the label in which a stack repeats the image
+        quotations.find(value.getKey(), value.getValue());
+      }
+    }
     if (quotations.isEmpty()) {
       return text;
     }
