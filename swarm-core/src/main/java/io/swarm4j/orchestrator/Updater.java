@@ -2,6 +2,7 @@ package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Placement;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RolloutRecord;
 import io.swarm4j.model.Service;
@@ -14,6 +15,7 @@ import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
+import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -91,6 +93,8 @@ public final class Updater implements Reconciler {
       } else if (change.latest() instanceof Service service) {
         room |= change.before() instanceof Service old && hasOtherRules(old, service);
         serviceChanged((Service) change.before(), service, change.after() == null);
+      } else if (change.before() instanceof Volume) {
+        room = true; // a slot may have lost its home
       } else if (change.after() instanceof Node after) {
         room = true;
         unjudged.addAll(blocked);
@@ -135,14 +139,14 @@ public final class Updater implements Reconciler {
         && !(change.before() instanceof Task before && before.state() == TaskState.ASSIGNED);
   }
 
-  /** A service that stays apart from others keeps their tasks off its nodes, too. */
+  /**
+   * A service that stays apart from others keeps their tasks off its nodes, too, and its labels say
+   * whether its own tasks must stay with their data.
+   */
   private static boolean hasOtherRules(Service before, Service after) {
-    return !before
-        .spec()
-        .task()
-        .placement()
-        .affinities()
-        .equals(after.spec().task().placement().affinities());
+    Placement old = before.spec().task().placement();
+    return !old.affinities().equals(after.spec().task().placement().affinities())
+        || !before.spec().labels().equals(after.spec().labels());
   }
 
   private void serviceChanged(@Nullable Service before, Service service, boolean deleted) {
