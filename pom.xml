@@ -806,6 +806,8 @@
       <id>integration</id>
       <properties>
         <groups>integration</groups>
+        <!-- Nodes of one name share their folder of secrets in /dev/shm, even if their engines differ. -->
+        <surefire.forkCount>1</surefire.forkCount>
         <excludedGroups>flaky</excludedGroups>
       </properties>
     </profile>
