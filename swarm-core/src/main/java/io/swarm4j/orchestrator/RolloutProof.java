@@ -6,7 +6,10 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.store.State;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /** Tells whether the tasks of a release have shown that it can run. */
 final class RolloutProof {
@@ -18,10 +21,18 @@ final class RolloutProof {
         || hasAnyRun(state, service);
   }
 
-  /** Whether a task of the present spec has run. */
+  /** Whether a task of the present spec has run, and had not failed before the roll-out began. */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()
-        .anyMatch(task -> hasRun(task) && !OutdatedTasks.isOutdated(state, service, task));
+        .filter(task -> hasRun(task) && !hadFailedBefore(task, service.updateStatus()))
+        .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
+  }
+
+  private static boolean hadFailedBefore(Task task, @Nullable UpdateStatus rollout) {
+    Instant begun = rollout == null ? null : rollout.startedAt();
+    return begun != null
+        && task.state() == TaskState.FAILED
+        && task.meta().updatedAt().isBefore(begun);
   }
 
   /** Whether a task of the present spec is to run, or has failed to. */

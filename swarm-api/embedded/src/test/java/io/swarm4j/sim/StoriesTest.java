@@ -69,6 +69,7 @@ class StoriesTest {
     "moves, 3267, a rebalancing waited for ever for a task that was to stay after all",
     "update-leader-loss, 186, a new leader began with more slots than may be in work at a time",
     "contention, 2031, an update still waited for a volume that was no longer required",
+    "operations, 6021, tasks that had failed long before completed a rollback",
     "role-changes, 21, a manager came back into the group while it was demoted",
     "role-changes, 147, a manager was let in after it had been taken out",
     "role-changes, 754, a manager that was wanted again was left out of the group"
