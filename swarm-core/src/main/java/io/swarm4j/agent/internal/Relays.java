@@ -1,0 +1,41 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.model.TaskId;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The relays at which injected faults act on the traffic of tasks. A task's name resolver
+ * implements this if, and only if, its swarm has faults switched on. Thread-safe.
+ *
+ * <p>A destination is an address as the swarm knows it: that of a task, service or node, also where
+ * all share 127.0.0.1. A relay is a port of 127.0.0.1. A null result means that no fault can apply,
+ * as with the task's own address or one outside the swarm: the runtime does what it does without
+ * faults.
+ */
+public interface Relays {
+
+  /** Declares, before a task starts, that its runtime asks for the relay of all its traffic. */
+  void covers(TaskId task);
+
+  /**
+   * Where one TCP connection has to go, which the task opens right now. Blocks for a moment. During
+   * a partition the result does not answer, so that the attempt times out.
+   *
+   * @throws java.net.ConnectException if the destination refuses the connection
+   */
+  @Nullable InetSocketAddress connect(TaskId task, InetSocketAddress destination)
+      throws IOException;
+
+  /** Where any number of TCP connections have to go; valid as long as the task runs. */
+  @Nullable InetSocketAddress streams(TaskId task, InetSocketAddress destination)
+      throws IOException;
+
+  /**
+   * Where datagrams have to go, and replies come from; valid as long as the task runs. The receiver
+   * sees the task's address with another port, as behind a NAT.
+   */
+  @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
+      throws IOException;
+}
