@@ -27,6 +27,11 @@ public interface NameResolver {
     return List.of();
   }
 
+  /** Whether an address of a task belongs to this machine, so that its programs can bind it. */
+  default boolean isLocal(Ip address) {
+    return address.toInetAddress().isLoopbackAddress();
+  }
+
   /** Where ports are if all tasks share one address; null if each has addresses of its own. */
   default @Nullable PortMap ports() {
     return null;

@@ -16,7 +16,9 @@ public final class TaskAddresses {
 
   private TaskAddresses() {}
 
-  /** The task's loopback addresses, in the order of its networks; 127.0.0.1 if it has none. */
+  /**
+   * The task's addresses on this machine, in the order of its networks; 127.0.0.1 if it has none.
+   */
   public static List<InetAddress> of(TaskContext context) {
     PortMap shared = sharedBy(context);
     if (shared != null) {
@@ -24,10 +26,20 @@ public final class TaskAddresses {
     }
     List<InetAddress> own =
         context.task().attachments().stream()
-            .map(attachment -> attachment.address().toInetAddress())
-            .filter(InetAddress::isLoopbackAddress)
+            .map(Attachment::address)
+            .filter(context.names()::isLocal)
+            .map(Ip::toInetAddress)
             .toList();
     return own.isEmpty() ? List.of(LOCALHOST.toInetAddress()) : own;
+  }
+
+  /**
+   * The address that a task's status names for balancers: its first one if that is routed, as in a
+   * swarm with containers. Null for a loopback address, which they take by themselves.
+   */
+  public static @Nullable Ip routed(TaskContext context) {
+    InetAddress first = first(context);
+    return first.isLoopbackAddress() ? null : Ip.of(first);
   }
 
   /** Where ports are if the task shares its address with others; null if it does not. */

@@ -2,6 +2,7 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import io.swarm4j.model.Placement.Platform;
+import io.swarm4j.model.internal.ImageSupport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     empty if all is well
  * @param featureLevel the newest {@link FeatureLevel} that it knows
  * @param relay how other machines reach its tasks; null where they do without, or cannot
+ * @param images which images it can run; null if it did not say
  */
 @RecordBuilder
 public record NodeDescription(
@@ -35,7 +37,8 @@ public record NodeDescription(
     List<StuckRemoval> stuckRemovals,
     String trouble,
     int featureLevel,
-    @Nullable Relay relay)
+    @Nullable Relay relay,
+    @Nullable Images images)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -103,6 +106,34 @@ public record NodeDescription(
         null);
   }
 
+  /** Of a node that does not say which images it can run. */
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      String engineVersion,
+      Map<String, String> engineLabels,
+      List<Plugin> plugins,
+      @Nullable Trust trust,
+      List<StuckRemoval> stuckRemovals,
+      String trouble,
+      int featureLevel,
+      @Nullable Relay relay) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engineVersion,
+        engineLabels,
+        plugins,
+        trust,
+        stuckRemovals,
+        trouble,
+        featureLevel,
+        relay,
+        null);
+  }
+
   public NodeDescription {
     hostname = Copies.or(hostname, "");
     platform = Copies.or(platform, new Platform("", ""));
@@ -113,6 +144,24 @@ public record NodeDescription(
     stuckRemovals = Copies.list(stuckRemovals);
     trouble = Copies.or(trouble, "");
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);
+  }
+
+  /**
+   * The images that a node can run. New tasks go to nodes that have registered their image; if no
+   * node that their service allows has, to those that pull.
+   *
+   * @param registered names of Java code or programs, as {@code name:tag}, in order
+   * @param pulls whether it can fetch other images, as a container engine does
+   */
+  public record Images(List<String> registered, boolean pulls) {
+    public Images {
+      registered =
+          Copies.list(registered).stream()
+              .map(ImageSupport::normalized)
+              .distinct()
+              .sorted()
+              .toList();
+    }
   }
 
   /** A plug-in, such as type {@code Volume}, name {@code local}. */

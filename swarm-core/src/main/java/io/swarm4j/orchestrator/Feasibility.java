@@ -9,6 +9,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.Transaction;
 import java.util.stream.Stream;
 
@@ -64,6 +65,7 @@ final class Feasibility {
     return tx.nodes().stream()
         .filter(node -> !node.mustBeEmpty())
         .filter(node -> node.spec().availability() == Node.Availability.ACTIVE)
-        .filter(node -> spec.task().placement().allows(node));
+        .filter(node -> spec.task().placement().allows(node))
+        .filter(new ImageNodes(tx.nodes(), spec.task()));
   }
 }

@@ -10,6 +10,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -18,13 +19,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the tasks of global services on nodes that no longer meet the constraints. A task that
- * serves keeps doing so while tasks on other nodes are starting to take its place, for at most as
- * long as a drain may take.
+ * Ends the tasks of global services on nodes that no longer meet the constraints, or lack the new
+ * image. A task that serves keeps doing so while tasks on other nodes are starting to take its
+ * place, for at most as long as a drain may take.
  */
 final class GlobalMoves {
   private final Map<ServiceId, Set<TaskId>> leaving = new LinkedHashMap<>();
@@ -132,14 +134,34 @@ final class GlobalMoves {
     }
     Service service = state.service(task.serviceId());
     Node node = state.node(task.nodeId());
-    return service != null && node != null && !service.spec().task().placement().allows(node);
+    return service != null
+        && node != null
+        && (!service.spec().task().placement().allows(node)
+            || lacksNewImage(state, service, node, task));
+  }
+
+  /** Whether a task runs another image than its service has now, and its node gets no such task. */
+  static boolean lacksNewImage(State state, Service service, Node node, Task task) {
+    return task.specVersion() != service.specVersion()
+        && !state
+            .specOf(task)
+            .task()
+            .container()
+            .image()
+            .equals(service.spec().task().container().image())
+        && !new ImageNodes(state.nodes(), service.spec().task()).test(node);
   }
 
   private static void stop(Transaction tx, TaskId id) {
     Task task = tx.task(id);
     Node node = task == null ? null : PendingStarts.nodeOf(tx, task);
     if (task != null && node != null && mustLeave(tx, task)) {
-      String detail = "node " + node.hostname() + " no longer meets constraints";
+      Service service = Objects.requireNonNull(tx.service(task.serviceId()));
+      boolean allowed = service.spec().task().placement().allows(node);
+      String detail =
+          "node "
+              + node.hostname()
+              + (allowed ? " does not have the image" : " no longer meets constraints");
       TaskWrites.shutDown(tx, task, new Reason.ConstraintViolated(detail), "");
     }
   }

@@ -6,6 +6,8 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,7 +15,8 @@ import java.util.Set;
 
 /**
  * Services with one task on every node that is neither drained nor down and satisfies the
- * constraints; a paused node keeps its task and gets no new one.
+ * constraints; a paused node keeps its task and gets no new one. So does a node that lacks the
+ * image while another has it.
  */
 final class GlobalServices {
   private final RestartSupervisor restarts;
@@ -30,12 +33,13 @@ final class GlobalServices {
   boolean reconcile(Transaction tx, Service service) {
     Set<SlotKey> slots = new LinkedHashSet<>(tx.slotsOf(service.id()));
     tx.nodes().forEach(node -> slots.add(new SlotKey.OnNode(node.id())));
+    ImageNodes images = new ImageNodes(tx.nodes(), service.spec().task());
     for (SlotKey slot : slots) {
       if (tx.isFull()) {
         return false;
       }
       if (slot instanceof SlotKey.OnNode onNode) {
-        repair(tx, service, onNode);
+        repair(tx, service, onNode, images);
       }
     }
     return true;
@@ -43,6 +47,10 @@ final class GlobalServices {
 
   /** Brings one node's slot to what it should be. */
   void repair(Transaction tx, Service service, SlotKey.OnNode slot) {
+    repair(tx, service, slot, new ImageNodes(tx.nodes(), service.spec().task()));
+  }
+
+  private void repair(Transaction tx, Service service, SlotKey.OnNode slot, ImageNodes images) {
     Node node = tx.node(slot.node());
     List<Task> tasks = tx.tasksIn(service.id(), slot);
     if (node == null) {
@@ -55,10 +63,17 @@ final class GlobalServices {
     for (Task task : tasks) {
       if (task.isDesiredAlive()) {
         filled = true;
-        keepOrReplace(tx, service, node, task, wanted, paused);
+        boolean idle = task.state().isTerminal() || task.state().compareTo(TaskState.PENDING) <= 0;
+        if (wanted && idle && !images.test(node)) {
+          TaskWrites.shutDown(tx, task, new Reason.Stopped("node does not have the image"), "");
+        } else if (wanted && GlobalMoves.lacksNewImage(tx, service, node, task)) {
+          moves.leave(tx, service, task);
+        } else {
+          keepOrReplace(tx, service, node, task, wanted, paused);
+        }
       }
     }
-    if (!filled && wanted && !paused && !isFinal(tx, service, tasks)) {
+    if (!filled && wanted && !paused && images.test(node) && !isFinal(tx, service, tasks)) {
       restarts.fill(tx, service, slot);
     }
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,9 +124,10 @@ final class JobServices {
       }
       return wanted;
     }
+    ImageNodes images = new ImageNodes(tx.nodes(), service.spec().task());
     for (Node node : tx.nodes()) {
       SlotKey slot = new SlotKey.OnNode(node.id());
-      if (isEligible(service, node) || hasTask(tx, service, run, slot)) {
+      if ((isEligible(service, node) && images.test(node)) || hasTask(tx, service, run, slot)) {
         wanted.add(slot);
       }
     }

@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Set;
@@ -28,6 +29,7 @@ final class PlacementCheck {
   private final ServiceSpec spec;
   private final boolean anyWillDo;
   private final Neighbors neighbors;
+  private final ImageNodes images;
 
   PlacementCheck(State state, Service service) {
     this.state = state;
@@ -38,6 +40,7 @@ final class PlacementCheck {
             && spec.task().placement().maxReplicasPerNode() == 0
             && NodeLoad.hostPorts(spec).isEmpty();
     this.neighbors = new Neighbors(state, service);
+    this.images = new ImageNodes(state.nodes(), spec.task());
   }
 
   /** Whether a new task can start beside those that the slot has. */
@@ -77,6 +80,7 @@ final class PlacementCheck {
   private boolean takes(Node node, Set<TaskId> gone) {
     return node.isSchedulable()
         && spec.task().placement().allows(node)
+        && images.test(node)
         && (anyWillDo || hasRoom(node, gone))
         && neighbors.allow(node, gone);
   }

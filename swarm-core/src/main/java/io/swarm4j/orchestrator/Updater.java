@@ -16,6 +16,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -433,7 +434,9 @@ public final class Updater implements Reconciler {
     /** Whether a slot of a global service gets no next task, because the service moves away. */
     private static boolean isLeft(Transaction tx, Service service, SlotKey slot) {
       Node node = slot instanceof SlotKey.OnNode on ? tx.node(on.node()) : null;
-      return node != null && !service.spec().task().placement().allows(node);
+      return node != null
+          && !(service.spec().task().placement().allows(node)
+              && new ImageNodes(tx.nodes(), service.spec().task()).test(node));
     }
 
     @Override

@@ -32,7 +32,8 @@ final class Checks {
   static final int NEAR = 8;
   static final int APART = 9;
   static final int TOPOLOGY = 10;
-  private static final int EXTENSIONS = 11;
+  static final int IMAGE = 11;
+  private static final int EXTENSIONS = 12;
 
   private static final String[] NAMES = {
     "ready",
@@ -45,7 +46,8 @@ final class Checks {
     "volumes",
     "near",
     "apart",
-    "topology"
+    "topology",
+    "image"
   };
 
   private final NodeTable nodes;
@@ -71,10 +73,11 @@ final class Checks {
   boolean suits(TaskGroup group, int slot) {
     Needs needs = group.needs;
     Node node = Objects.requireNonNull(nodes.nodeIn(slot));
-    return needs.pluginsPresent(node)
-        && needs.constraintsHold(node)
-        && needs.platformFits(node)
-        && extensions.accept(group, node);
+    return needs.allow(node) && hasImage(group, node) && extensions.accept(group, node);
+  }
+
+  boolean hasImage(TaskGroup group, Node node) {
+    return nodes.images.accepts(group.needs, node);
   }
 
   /** Whether there is room for one more task of the group on the node. */
@@ -139,6 +142,8 @@ final class Checks {
         return CONSTRAINT;
       } else if (!group.needs.platformFits(node)) {
         return PLATFORM;
+      } else if (!hasImage(group, node)) {
+        return IMAGE;
       }
     }
     if (portTaken(group, slot)) {
@@ -210,6 +215,7 @@ final class Checks {
       case NEAR -> "required neighbor missing on " + Texts.nodes(count);
       case APART -> "tasks to stay apart from on " + Texts.nodes(count);
       case TOPOLOGY -> "topology limit reached on " + Texts.nodes(count);
+      case IMAGE -> "image not available on " + Texts.nodes(count);
       default -> explainExtension(check, count);
     };
   }

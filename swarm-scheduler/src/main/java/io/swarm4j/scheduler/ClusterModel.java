@@ -92,7 +92,10 @@ final class ClusterModel {
 
   /** Accounts for all that is in {@code state}; for an empty model. */
   void load(State state) {
-    state.nodes().forEach(nodes::put);
+    for (Node node : state.nodes()) {
+      nodes.put(node);
+      nodes.images.update(node.id(), node);
+    }
     Map<TaskGroup, List<Task>> waiting = new LinkedHashMap<>();
     List<Task> bound = new ArrayList<>();
     List<Task> failed = new ArrayList<>();
@@ -150,6 +153,9 @@ final class ClusterModel {
         listener.eased(slot);
         freeIfUnused(slot);
       }
+      if (nodes.images.update(node.id(), (Node) change.after())) {
+        reconsiderAll();
+      }
     } else if (latest instanceof Service service && change.after() == null) {
       ServiceUsage usage = services.get(service.id());
       if (usage != null) {
@@ -158,6 +164,14 @@ final class ClusterModel {
           dropIfUnused(group);
         }
       }
+    }
+  }
+
+  private void reconsiderAll() {
+    nodes.arrange();
+    for (int slot : nodes.slotAt) {
+      nodes.natureChanges.add(slot);
+      listener.eased(slot);
     }
   }
 
@@ -487,6 +501,7 @@ final class ClusterModel {
     void drop(TaskGroup group) {
       if (--group.nature.users == 0) {
         natures.remove(group.needs);
+        nodes.images.forget(group.needs);
       }
       if (group.room != null && --group.room.users == 0) {
         rooms.remove(new Reservation(group.cpu, group.memory));

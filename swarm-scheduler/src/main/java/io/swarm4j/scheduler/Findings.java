@@ -91,6 +91,9 @@ final class Findings {
       Platform platform = node.description().platform().ofImages();
       add(Checks.PLATFORM, platform, () -> platform(platform));
     }
+    if (!checks.hasImage(group, node)) {
+      add(Checks.IMAGE, "", this::image);
+    }
     if (!group.simple) {
       room(slot);
     }
@@ -225,6 +228,16 @@ final class Findings {
         50,
         Subject.SWARM,
         "add a node with " + wanted);
+  }
+
+  private Finding image() {
+    String image = group.needs.image();
+    return new Finding(
+        Checks.IMAGE,
+        "does not have the image " + image,
+        50,
+        Subject.SWARM,
+        "register the image " + image + " on " + HOST);
   }
 
   private static String name(Platform platform) {

@@ -12,6 +12,7 @@ import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.TreeSet;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param constraints all must hold
  * @param platforms one must fit; empty for any
+ * @param image normalized
  * @param networkDrivers drivers of the networks
  * @param volumeDrivers drivers of the volumes
  * @param logDriver driver of the log, empty if any will do
@@ -32,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 record Needs(
     List<Constraint> constraints,
     List<Platform> platforms,
+    String image,
     List<String> networkDrivers,
     List<String> volumeDrivers,
     String logDriver,
@@ -63,6 +66,7 @@ record Needs(
     return new Needs(
         spec.placement().constraints(),
         spec.placement().platforms().stream().map(Platform::ofImages).toList(),
+        ImageSupport.normalized(container.image()),
         List.copyOf(networks),
         List.copyOf(volumes),
         log.equals("none") ? "" : log,
@@ -75,6 +79,11 @@ record Needs(
       return named;
     }
     return state.network(NetworkId.parse(idOrName));
+  }
+
+  /** Whether the node is what the tasks need, apart from their image. */
+  boolean allow(Node node) {
+    return pluginsPresent(node) && constraintsHold(node) && platformFits(node);
   }
 
   boolean constraintsHold(Node node) {

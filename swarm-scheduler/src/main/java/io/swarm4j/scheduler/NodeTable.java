@@ -63,6 +63,8 @@ final class NodeTable {
   /** Slots whose node changed. */
   final Journal natureChanges = new Journal(NATURE_CHANGES);
 
+  final ImageCensus images = new ImageCensus();
+
   /** Rises whenever positions are dealt. */
   long deal;
 
@@ -159,8 +161,12 @@ final class NodeTable {
   }
 
   private static boolean differs(Node before, Node after) {
-    return before.isSchedulable() != after.isSchedulable()
-        || before.role() != after.role()
+    return before.isSchedulable() != after.isSchedulable() || differsInNature(before, after);
+  }
+
+  /** Whether a node has changed in what constraints and filters look at. */
+  static boolean differsInNature(Node before, Node after) {
+    return before.role() != after.role()
         || !before.status().address().equals(after.status().address())
         || !before.spec().equals(after.spec())
         || !before.description().equals(after.description());

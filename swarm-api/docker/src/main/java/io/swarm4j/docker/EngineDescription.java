@@ -49,14 +49,15 @@ final class EngineDescription {
               info.path("message").asText("")));
     }
     return new NodeDescription(
-        info.path("Name").asText(""),
-        new Platform(
-            info.path("OSType").asText("linux"),
-            HostFacts.architecture(info.path("Architecture").asText(""))),
-        resources(info),
-        info.path("ServerVersion").asText(""),
-        labels(info.path("Labels")),
-        plugins(info.path("Plugins")));
+            info.path("Name").asText(""),
+            new Platform(
+                info.path("OSType").asText("linux"),
+                HostFacts.architecture(info.path("Architecture").asText(""))),
+            resources(info),
+            info.path("ServerVersion").asText(""),
+            labels(info.path("Labels")),
+            plugins(info.path("Plugins")))
+        .withImages(new NodeDescription.Images(List.of(), true));
   }
 
   private static Resources resources(JsonNode info) {

@@ -137,7 +137,8 @@ final class ProcessContainer extends SteppedContainer {
     started.onExit().thenAccept(done -> work.execute(() -> ended(done, output)));
     TreeSet<Integer> ports = new TreeSet<>(found.ports());
     ports.addAll(spec().exposedPorts());
-    return new ContainerStatus(task().toString(), started.pid(), null, List.copyOf(ports));
+    return new ContainerStatus(
+        task().toString(), started.pid(), null, List.copyOf(ports), TaskAddresses.routed(context));
   }
 
   private CompletableFuture<Void> pump(InputStream from, OutputStream to) {

@@ -79,6 +79,7 @@ public final class ProcessRuntime implements Runtime {
     this.description =
         Optional.ofNullable(builder.description)
             .orElseGet(() -> HostFacts.describe("swarm4j-process"))
+            .withImages(new NodeDescription.Images(images.names(), false))
             .withEngineLabels(
                 Map.of(LIMITS_LABEL, cgroups.version().name().toLowerCase(Locale.ROOT)));
     this.loop = time.newLoop("swarm-process-runtime");

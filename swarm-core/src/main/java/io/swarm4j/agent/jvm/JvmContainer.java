@@ -17,6 +17,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.UnknownImage;
 import io.swarm4j.agent.jvm.JvmImages.Entry;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
@@ -102,14 +103,7 @@ final class JvmContainer extends SteppedContainer {
   protected CompletionStage<Void> doPrepare() {
     image = runtime.images().find(spec().image());
     if (image == null) {
-      List<String> known = runtime.images().names();
-      String text =
-          "no such image: "
-              + spec().image()
-              + " (registered: "
-              + (known.isEmpty() ? "none" : String.join(", ", known))
-              + ")";
-      throw new TaskFailure(new Reason.Image(spec().image(), text), text);
+      throw UnknownImage.failure(spec().image(), runtime.images().names());
     }
     awaitFreeSlot(null);
     return slotFree;
@@ -159,7 +153,11 @@ final class JvmContainer extends SteppedContainer {
           patience.cancel();
           ports.addAll(started.ports());
           return new ContainerStatus(
-              task().toString(), ProcessHandle.current().pid(), null, List.copyOf(ports));
+              task().toString(),
+              ProcessHandle.current().pid(),
+              null,
+              List.copyOf(ports),
+              TaskAddresses.routed(context));
         });
   }
 

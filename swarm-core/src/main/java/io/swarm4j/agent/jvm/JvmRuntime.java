@@ -54,7 +54,8 @@ public final class JvmRuntime implements Runtime {
   private JvmRuntime(Builder builder) {
     this.time = builder.time;
     this.images = builder.images;
-    this.description = builder.description;
+    this.description =
+        builder.description.withImages(new NodeDescription.Images(images.names(), false));
     this.callbacks = Collections.unmodifiableMap(new TreeMap<>(builder.callbacks));
     this.logLines = builder.logLines;
     this.logBytes = builder.logBytes;

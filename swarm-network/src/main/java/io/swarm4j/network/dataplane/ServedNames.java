@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * @param names finds them
  * @param views gives the state that tells the gateways
- * @param held whether a gateway is one of this machine
+ * @param held whether an address is one of this machine
  */
 public record ServedNames(NameResolver names, Supplier<View> views, Predicate<Ip> held)
     implements NameResolver {
@@ -24,6 +24,11 @@ public record ServedNames(NameResolver names, Supplier<View> views, Predicate<Ip
   @Override
   public List<Ip> resolve(String name, List<NetworkId> networks) {
     return names.resolve(name, networks);
+  }
+
+  @Override
+  public boolean isLocal(Ip address) {
+    return held.test(address);
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ImageNodes;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -187,22 +188,25 @@ public record Tally(
       return job.totalCompletions();
     }
     int nodes = 0;
+    ImageNodes images = new ImageNodes(view.nodes(), service.spec().task());
     for (Node node : view.nodes()) {
-      nodes += isWanted(view, service, node) ? 1 : 0;
+      nodes += isWanted(view, service, node, images) ? 1 : 0;
     }
     return nodes;
   }
 
   private static boolean isWanted(View view, Service service, SlotKey slot) {
     @Nullable Node node = slot instanceof SlotKey.OnNode on ? view.node(on.node()) : null;
-    return slot instanceof SlotKey.Numbered || (node != null && isWanted(view, service, node));
+    return slot instanceof SlotKey.Numbered
+        || (node != null
+            && isWanted(view, service, node, new ImageNodes(view.nodes(), service.spec().task())));
   }
 
-  /** A paused node keeps the task that it has and gets no new one. */
-  private static boolean isWanted(View view, Service service, Node node) {
+  /** A node that is paused or lacks the image keeps the task that it has and gets no new one. */
+  private static boolean isWanted(View view, Service service, Node node, ImageNodes images) {
     return !node.mustBeEmpty()
         && service.spec().task().placement().allows(node)
-        && (node.spec().availability() != Availability.PAUSE
+        && ((node.spec().availability() != Availability.PAUSE && images.test(node))
             || view.tasksIn(service.id(), new SlotKey.OnNode(node.id())).stream()
                 .anyMatch(Task::isDesiredAlive));
   }
