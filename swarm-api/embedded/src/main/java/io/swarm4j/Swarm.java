@@ -404,6 +404,7 @@ public final class Swarm implements AutoCloseable {
     private final JvmImages.Builder images = JvmImages.builder();
     private @Nullable RuntimeFactory runtime;
     private final Map<String, RuntimeFactory> runtimeOf = new LinkedHashMap<>();
+    private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
     private Time time = new RealTime();
     private ClusterSpec cluster = ClusterSpec.DEFAULT;
     private PlacementOptions placement = PlacementOptions.DEFAULT;
@@ -468,6 +469,15 @@ public final class Swarm implements AutoCloseable {
     /** What runs tasks on one node. Nodes can have different runtimes. */
     public Builder runtime(String node, RuntimeFactory factory) {
       runtimeOf.put(node, factory);
+      return this;
+    }
+
+    /**
+     * One more runtime for every node, beside its Java images or the one of {@link #runtime}. A
+     * task runs on the first that has registered its image, else on one that pulls images.
+     */
+    public Builder addRuntime(RuntimeFactory factory) {
+      addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
       return this;
     }
 
@@ -580,6 +590,7 @@ public final class Swarm implements AutoCloseable {
               .nodes(nodes)
               .images(images.build())
               .runtimeOf(runtimeOf)
+              .addedRuntimes(addedRuntimes)
               .cluster(cluster)
               .placement(placement)
               .network(network && time instanceof RealTime)

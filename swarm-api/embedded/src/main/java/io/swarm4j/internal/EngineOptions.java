@@ -25,6 +25,7 @@ public record EngineOptions(
     JvmImages images,
     @Nullable RuntimeFactory runtime,
     Map<String, RuntimeFactory> runtimeOf,
+    List<RuntimeFactory> addedRuntimes,
     Time time,
     ClusterSpec cluster,
     PlacementOptions placement,
@@ -40,6 +41,7 @@ public record EngineOptions(
   public EngineOptions {
     nodes = List.copyOf(nodes);
     runtimeOf = Map.copyOf(runtimeOf);
+    addedRuntimes = List.copyOf(addedRuntimes);
   }
 
   /** Begins with the usual: no nodes, no network, nothing kept. */
@@ -49,6 +51,7 @@ public record EngineOptions(
         .nodes(List.of())
         .images(JvmImages.NONE)
         .runtimeOf(Map.of())
+        .addedRuntimes(List.of())
         .time(time)
         .cluster(ClusterSpec.DEFAULT)
         .placement(PlacementOptions.DEFAULT)

@@ -3,8 +3,8 @@ package io.swarm4j.node;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
-import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
@@ -26,7 +26,10 @@ import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +43,7 @@ public final class SwarmNodeBuilder {
   private @Nullable String dataAddress;
   private JvmImages images = JvmImages.NONE;
   private @Nullable RuntimeFactory runtime;
+  private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
   private Map<String, String> engineLabels = Map.of();
   private ClusterSpec cluster = ClusterSpec.DEFAULT;
   private PlacementOptions placement = PlacementOptions.DEFAULT;
@@ -92,6 +96,12 @@ public final class SwarmNodeBuilder {
   /** What runs the tasks; by default in-JVM code. */
   public SwarmNodeBuilder runtime(RuntimeFactory factory) {
     runtime = factory;
+    return this;
+  }
+
+  /** One more runtime; see {@link io.swarm4j.Swarm.Builder#addRuntime}. */
+  public SwarmNodeBuilder addRuntime(RuntimeFactory factory) {
+    addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
     return this;
   }
 
@@ -199,17 +209,9 @@ public final class SwarmNodeBuilder {
   }
 
   private NodeSettings settings() {
-    JvmImages registered = images;
-    String name = hostname;
     RuntimeFactory factory =
-        runtime != null
-            ? runtime
-            : (node, clock, loop) ->
-                JvmRuntime.builder(clock)
-                    .images(registered)
-                    .hostname(name)
-                    .threadPrefix("swarm-" + name)
-                    .build();
+        NodeRuntimes.of(
+            runtime != null ? runtime : NodeRuntimes.inJvm(images, "swarm-"), addedRuntimes);
     return new NodeSettings(
         directory,
         hostname,

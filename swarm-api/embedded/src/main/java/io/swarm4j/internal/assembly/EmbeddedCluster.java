@@ -5,7 +5,6 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.ToNode;
@@ -239,13 +238,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   private Runtime newRuntime(NodeOptions node) {
     RuntimeFactory factory = options.runtimeFor(node);
-    return factory != null
-        ? factory.create(node, options.time(), agentLoop)
-        : JvmRuntime.builder(options.time())
-            .images(options.images())
-            .hostname(node.name())
-            .threadPrefix("swarm-" + options.name() + "-" + node.name())
-            .build();
+    if (factory == null) {
+      factory = NodeRuntimes.inJvm(options.images(), "swarm-" + options.name() + "-");
+    }
+    return NodeRuntimes.of(factory, options.addedRuntimes())
+        .create(node, options.time(), agentLoop);
   }
 
   private Managers.Link connect(Consumer<ToNode> receiver, Runnable onClose) {

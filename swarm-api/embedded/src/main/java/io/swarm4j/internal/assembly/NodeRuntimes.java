@@ -1,0 +1,61 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.NodeNetwork;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.agent.jvm.JvmRuntime;
+import io.swarm4j.assembly.internal.CompositeRuntime;
+import io.swarm4j.model.Check;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The factory of a node that has several runtimes. */
+public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFactory {
+
+  /**
+   * A node's first runtime and those that were added.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if one of several brings its own data plane
+   */
+  public static RuntimeFactory of(RuntimeFactory first, List<RuntimeFactory> added) {
+    if (added.isEmpty()) {
+      return first;
+    }
+    List<RuntimeFactory> all = Stream.concat(Stream.of(first), added.stream()).toList();
+    for (RuntimeFactory factory : all) {
+      NodeNetwork own = factory.network();
+      Check.of("addRuntime")
+          .that(
+              own == null,
+              "runtime",
+              factory.getClass().getSimpleName(),
+              "runtimes that use the swarm's data plane; the kernel's carries containers only, so"
+                  + " make it the node's one runtime with runtime(...), or add a DockerRuntime")
+          .orThrow();
+    }
+    return new NodeRuntimes(all);
+  }
+
+  /** Runs Java images in this JVM; the names of its threads are a prefix and the node's name. */
+  public static RuntimeFactory inJvm(JvmImages images, String threadPrefix) {
+    return (node, time, loop) ->
+        JvmRuntime.builder(time)
+            .images(images)
+            .hostname(node.name())
+            .threadPrefix(threadPrefix + node.name())
+            .build();
+  }
+
+  @Override
+  public Runtime create(NodeOptions node, Time time, Loop loop) {
+    return CompositeRuntime.of(
+        factories.stream()
+            .<Supplier<Runtime>>map(factory -> () -> factory.create(node, time, loop))
+            .toList());
+  }
+}

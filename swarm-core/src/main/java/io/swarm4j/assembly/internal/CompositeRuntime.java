@@ -1,0 +1,162 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.agent.internal.UnknownImage;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeDescription.Images;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.ImageSupport;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Several runtimes of one node. A task goes to the first that has registered its image, else to the
+ * first that pulls. An outage of one is an outage of the node.
+ */
+public final class CompositeRuntime implements Runtime {
+  private final List<Runtime> runtimes;
+
+  private CompositeRuntime(List<Runtime> runtimes) {
+    this.runtimes = List.copyOf(runtimes);
+  }
+
+  /** Makes the runtimes, at least one; if one cannot be made, the others are closed again. */
+  public static Runtime of(List<Supplier<Runtime>> parts) {
+    List<Runtime> made = new ArrayList<>();
+    try {
+      parts.forEach(part -> made.add(part.get()));
+    } catch (RuntimeException failure) {
+      closeAll(made);
+      throw failure;
+    }
+    return made.size() == 1 ? made.get(0) : new CompositeRuntime(made);
+  }
+
+  /** That of the runtime that pulls, or of the first, with what all of them offer and lack. */
+  @Override
+  public NodeDescription describe() {
+    List<NodeDescription> all = runtimes.stream().map(Runtime::describe).toList();
+    Optional<NodeDescription> pulling = all.stream().filter(CompositeRuntime::pulls).findFirst();
+    NodeDescription main = pulling.orElse(all.get(0));
+    Map<String, String> labels = new LinkedHashMap<>();
+    all.forEach(each -> labels.putAll(each.engineLabels()));
+    List<String> registered =
+        all.stream()
+            .flatMap(each -> Stream.ofNullable(each.images()))
+            .flatMap(images -> images.registered().stream())
+            .toList();
+    return main.withEngineLabels(labels)
+        .withImages(new Images(registered, pulling.isPresent()))
+        .withStuckRemovals(all.stream().flatMap(each -> each.stuckRemovals().stream()).toList())
+        .withTrouble(
+            String.join(
+                "; ",
+                all.stream().map(NodeDescription::trouble).filter(t -> !t.isEmpty()).toList()));
+  }
+
+  private static boolean pulls(NodeDescription description) {
+    return description.images() == null || description.images().pulls();
+  }
+
+  private Runtime runtimeOf(ContainerSpec spec) {
+    String image = ImageSupport.normalized(spec.image());
+    Runtime chosen = runtimes.get(0);
+    ImageSupport best = ImageSupport.LACKS;
+    for (Runtime runtime : runtimes) {
+      ImageSupport support = ImageSupport.of(runtime.describe().images(), image);
+      if (support.compareTo(best) > 0) {
+        chosen = runtime;
+        best = support;
+      }
+    }
+    return chosen;
+  }
+
+  @Override
+  public Container create(TaskContext task) {
+    ContainerSpec spec = task.service().task().container();
+    Images offered = describe().images();
+    if (offered != null
+        && ImageSupport.of(offered, ImageSupport.normalized(spec.image())) == ImageSupport.LACKS) {
+      throw UnknownImage.failure(spec.image(), offered.registered());
+    }
+    return runtimeOf(spec).create(task);
+  }
+
+  @Override
+  public Optional<String> outage() {
+    return runtimes.stream().flatMap(runtime -> runtime.outage().stream()).findFirst();
+  }
+
+  @Override
+  public List<Fault> unanswerable(ContainerSpec spec) {
+    return runtimeOf(spec).unanswerable(spec);
+  }
+
+  @Override
+  public Volumes volumes() {
+    return new Volumes() {
+      @Override
+      public CompletionStage<List<Volume>> list() {
+        return fromAll(runtime -> runtime.volumes().list());
+      }
+
+      @Override
+      public CompletionStage<Boolean> remove(String name) {
+        return fromAll(runtime -> runtime.volumes().remove(name).thenApply(List::of))
+            .thenApply(removed -> removed.contains(true));
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<List<Container>> recover() {
+    return fromAll(Runtime::recover);
+  }
+
+  private <T> CompletionStage<List<T>> fromAll(Function<Runtime, CompletionStage<List<T>>> ask) {
+    CompletionStage<List<T>> all = CompletableFuture.completedFuture(List.of());
+    for (Runtime runtime : runtimes) {
+      all =
+          all.thenCombine(
+              ask.apply(runtime), (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
+    }
+    return all;
+  }
+
+  @Override
+  public Map<TaskId, AutoCloseable> silence() {
+    Map<TaskId, AutoCloseable> held = new LinkedHashMap<>();
+    runtimes.forEach(runtime -> held.putAll(runtime.silence()));
+    return held;
+  }
+
+  @Override
+  public void close() {
+    closeAll(runtimes);
+  }
+
+  /** Each one, also if another fails. */
+  private static void closeAll(List<Runtime> open) {
+    if (!open.isEmpty()) {
+      try {
+        open.get(0).close();
+      } finally {
+        closeAll(open.subList(1, open.size()));
+      }
+    }
+  }
+}
