@@ -58,7 +58,6 @@ public final class Agent implements AutoCloseable {
   private static final int SILENT_BEATS = 3;
 
   private final NodeId node;
-  private final String address;
   private final Runtime runtime;
   private final Loop loop;
   private final Chance chance;
@@ -68,6 +67,7 @@ public final class Agent implements AutoCloseable {
   private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
   private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
+  private String address;
   private Managers.@Nullable Link link;
   private long connection;
   private volatile long session = -1;
@@ -574,6 +574,17 @@ public final class Agent implements AutoCloseable {
     retry.cancel();
     fencing.close();
     hangUp();
+  }
+
+  /** The node has another address, which it tells in a new session. Any thread. */
+  public void moveTo(String newAddress) {
+    loop.execute(
+        () -> {
+          address = newAddress;
+          if (link != null) {
+            lost(connection, "the node has another address");
+          }
+        });
   }
 
   /**

@@ -19,6 +19,8 @@ import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.Places;
+import io.swarm4j.node.internal.Relocation;
 import io.swarm4j.node.internal.membership.Bootstrap;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
@@ -72,13 +74,15 @@ public final class SwarmNode implements AutoCloseable {
 
   private final NodeSettings told;
   private final NodeDirectory directory;
+  private final List<String> seeds;
   private volatile NodeSettings settings;
   private volatile @Nullable MemberNode member;
   private volatile @Nullable LeaderCalls awaited;
   private volatile boolean closing;
   private boolean closed;
 
-  SwarmNode(NodeSettings settings, NodeDirectory directory) {
+  SwarmNode(NodeSettings settings, NodeDirectory directory, List<String> seeds) {
+    this.seeds = seeds;
     this.told = settings;
     this.settings = settings;
     this.directory = directory;
@@ -95,15 +99,15 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Resumes as the member that the data directory says this node is, if any. */
   void resume() {
-    Memory memory = directory.memory();
-    if (memory == null) {
+    if (directory.memory() == null) {
       return;
     }
     if (isLocked()) {
       LOG.warn("this manager is locked: unlock it with the swarm's unlock key");
       return;
     }
-    settings = told.with(directory.addresses(told.addresses()), told.cluster());
+    settings = told.with(Relocation.atStart(directory, told.addresses(), seeds), told.cluster());
+    Memory memory = Objects.requireNonNull(directory.memory());
     DataPlanes.requireNoOther(settings, memory.address());
     OwnCredentials own = new OwnCredentials(directory, directory.credentials());
     Rehearsal.end();
@@ -127,6 +131,7 @@ public final class SwarmNode implements AutoCloseable {
 
   private void begin(MemberNode fresh, Runnable work) {
     try {
+      fresh.alsoTry(seeds);
       work.run();
       fresh.start();
       member = fresh;
@@ -170,7 +175,8 @@ public final class SwarmNode implements AutoCloseable {
    */
   public synchronized NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireNoMember();
-    NodeSettings chosen = told.with(told.addresses().with(options), cluster);
+    Places places = Places.of(told.addresses()).with(options).settle(List.of());
+    NodeSettings chosen = told.with(places.inUse(), cluster);
     DataPlanes.requireAddress(chosen);
     Rehearsal.end();
     Bootstrap bootstrap = Bootstrap.prepare(chosen);
@@ -178,6 +184,7 @@ public final class SwarmNode implements AutoCloseable {
     Memory nobody = new Memory(chosen.hostname(), "", List.of());
     return enter(
         chosen,
+        places,
         own,
         () -> new MemberNode(chosen, directory, own, nobody),
         fresh -> {
@@ -189,12 +196,13 @@ public final class SwarmNode implements AutoCloseable {
   /** Begins to be a member; if that fails nothing of it is left. */
   private NodeIdentity enter(
       NodeSettings chosen,
+      Places places,
       OwnCredentials own,
       Supplier<MemberNode> parts,
       Consumer<MemberNode> work) {
     try {
       settings = chosen;
-      directory.save(chosen.addresses());
+      directory.save(places);
       directory.save(own.credentials());
       MemberNode fresh = parts.get();
       begin(fresh, () -> work.accept(fresh));
@@ -255,14 +263,16 @@ public final class SwarmNode implements AutoCloseable {
   public synchronized NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
     requireNoMember();
-    NodeSettings chosen = told.with(told.addresses().with(options), told.cluster());
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
+    Places places = Places.of(told.addresses()).with(options).settle(managers);
+    NodeSettings chosen = told.with(places.inUse(), told.cluster());
     DataPlanes.requireAddress(chosen);
     Rehearsal.end();
     try {
       return settle(
           chosen,
+          places,
           Joining.join(chosen, parsed, addresses, role, options.availability(), this::waitFor));
     } finally {
       awaited = null;
@@ -270,12 +280,13 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Becomes the member that the managers have admitted, or tells them that it does not come. */
-  private NodeIdentity settle(NodeSettings chosen, Joining.Result joined) {
+  private NodeIdentity settle(NodeSettings chosen, Places places, Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
     try {
       return enter(
           chosen,
+          places,
           own,
           () -> {
             DataPlanes.requireSame(chosen, joined.address());

@@ -14,6 +14,7 @@ import io.swarm4j.node.internal.Advertised;
 import io.swarm4j.node.internal.NodeAddresses;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.Places;
 import io.swarm4j.node.internal.membership.Recovery;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.raft.RaftTiming;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmNodeBuilder {
   private final Path directory;
   private String hostname = HostFacts.describe("").hostname();
-  private String listen = "0.0.0.0:" + HostPort.DEFAULT_PORT;
+  private @Nullable HostPort listen;
+  private List<String> managers = List.of();
   private @Nullable String advertise;
   private @Nullable String dataAddress;
   private JvmImages images = JvmImages.NONE;
@@ -64,21 +66,44 @@ public final class SwarmNodeBuilder {
     return this;
   }
 
-  /** Where a manager listens for other nodes; by default {@code 0.0.0.0:2377}; port 0: any. */
+  /**
+   * Where a manager listens for other nodes; by default {@code 0.0.0.0:2377}; port 0: any.
+   *
+   * <p>A member remembers its addresses. This one and the other two replace them at a start if they
+   * differ from what the builder was told before.
+   */
   public SwarmNodeBuilder listen(String address) {
-    listen = HostPort.parse(address).toString();
+    listen = HostPort.parse(address);
     return this;
   }
 
-  /** Where other nodes find this one, if not where it listens. */
+  /**
+   * Where other nodes find this one, if not where it listens: an address, which may be translated
+   * one to one, a name, or a network interface. By default the node chooses an address of its host,
+   * and keeps it for as long as the host has it.
+   */
   public SwarmNodeBuilder advertise(String address) {
     advertise = address;
     return this;
   }
 
-  /** The address of this node's tasks and published ports, if the swarm gives out none. */
+  /**
+   * The address or network interface to which other nodes send the traffic of tasks, if not the
+   * advertised one. Also that of its tasks and published ports, if the swarm gives out none.
+   */
   public SwarmNodeBuilder dataAddress(String address) {
     dataAddress = address;
+    return this;
+  }
+
+  /**
+   * Where a member looks for managers when those that it remembers do not answer, as after they
+   * have moved.
+   *
+   * @param addresses {@code HOST[:PORT]}; names are looked up for each connection
+   */
+  public SwarmNodeBuilder managers(List<String> addresses) {
+    managers = addresses.stream().map(each -> HostPort.parse(each).toString()).toList();
     return this;
   }
 
@@ -90,7 +115,9 @@ public final class SwarmNodeBuilder {
    *     named
    */
   public String advertisedHost() {
-    return Advertised.address(settings(), 0).host();
+    NodeSettings told = settings();
+    Places places = Places.of(told.addresses()).settle(managers);
+    return Advertised.address(told.with(places.inUse(), cluster), 0).host();
   }
 
   /** What runs the tasks; by default in-JVM code. */
@@ -192,7 +219,7 @@ public final class SwarmNodeBuilder {
     ArtifactVersions.check();
     NodeSettings settings = settings();
     NodeDirectory opened = NodeDirectory.open(directory);
-    SwarmNode node = new SwarmNode(settings, opened);
+    SwarmNode node = new SwarmNode(settings, opened, managers);
     try {
       if (unlockKey != null && opened.isLocked()) {
         opened.unlock(unlockKey);
@@ -216,9 +243,7 @@ public final class SwarmNodeBuilder {
         directory,
         hostname,
         new NodeAddresses(
-            HostPort.parse(listen),
-            advertise == null ? null : NodeAddresses.parse(advertise, 0),
-            dataAddress),
+            listen, advertise == null ? null : HostPort.parse(advertise, 0), dataAddress),
         factory,
         engineLabels,
         cluster,

@@ -58,7 +58,7 @@ public class NodeCommand implements Callable<Integer> {
         paramLabel = "TOKEN ADDR",
         hideParamSyntax = true,
         description =
-            "Joins a swarm through a manager, unless the node is already in it. TOKEN may be"
+            "Joins a swarm through a manager; a member looks for its managers there, too. TOKEN may be"
                 + " @FILE, or - for the variable SWARM_JOIN_TOKEN.")
     private @Nullable List<String> join;
   }
@@ -93,16 +93,17 @@ public class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--listen",
       paramLabel = "ADDR",
-      defaultValue = "0.0.0.0:2377",
       converter = Readers.Address.class,
-      description = "The address a manager listens on (default: ${DEFAULT-VALUE}).")
-  private String listen = "";
+      description = "The address a manager listens on (default: 0.0.0.0:2377).")
+  private @Nullable String listen;
 
   @Option(
       names = "--advertise",
       paramLabel = "ADDR",
       converter = Readers.Address.class,
-      description = "The address for other nodes, if this machine has several.")
+      description =
+          "The address or interface at which other nodes find this one, if this machine has"
+              + " several, or its address is translated.")
   private @Nullable String advertise;
 
   @Option(
@@ -221,7 +222,13 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   private SwarmNodeBuilder builder(@Nullable SwarmSocket forTasks) {
-    SwarmNodeBuilder builder = SwarmNode.builder(data).listen(listen).publishOnLocalhost(true);
+    SwarmNodeBuilder builder = SwarmNode.builder(data).publishOnLocalhost(true);
+    if (listen != null) {
+      builder.listen(listen);
+    }
+    if (entry != null && entry.join != null) {
+      builder.managers(List.of(entry.join.get(1)));
+    }
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);
     }

@@ -30,6 +30,7 @@ import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.forwarding.ReadBarrier;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.membership.PeerSearch;
 import io.swarm4j.node.internal.pki.AutolockReconciler;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
@@ -41,6 +42,7 @@ import io.swarm4j.node.internal.rpc.AuthInterceptor;
 import io.swarm4j.node.internal.rpc.EarlyCalls;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.ManagerRpcService;
@@ -99,7 +101,7 @@ public final class ManagerPart implements AutoCloseable {
   private final CompletableFuture<@Nullable Void> leads = new CompletableFuture<>();
   private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
 
-  private HostPort address;
+  private volatile HostPort address;
 
   /**
    * Puts the parts together; {@link #open} lets them begin.
@@ -183,7 +185,8 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** Listens for other nodes; they are told to wait until {@link #open}. */
-  void listen(GrpcEventLoops loops) {
+  void listen(GrpcEventLoops loops, ManagerClient client, KnownManagers known) {
+    PeerSearch peers = new PeerSearch(client, known, group, this::whereabouts, this::isLeaderless);
     NodeServer server =
         resources.own(
             NodeServer.start(
@@ -194,6 +197,7 @@ public final class ManagerPart implements AutoCloseable {
                 new ManagerRpcService(
                     manager,
                     group,
+                    peers,
                     early,
                     assembly,
                     joins,
@@ -204,6 +208,21 @@ public final class ManagerPart implements AutoCloseable {
                     this::leader)));
     resources.own((AutoCloseable) sessions::closeAll);
     address = Advertised.address(settings, server.port());
+    peers.start(manager.loop(), work);
+  }
+
+  /** Its host has another address; the ports stay. */
+  void moveTo(String host) {
+    address = new HostPort(host, address.port());
+    group.moveTo(host);
+  }
+
+  /** Whether its copy of the state says where it is now. */
+  boolean isRecorded() {
+    Node node = view().node(self);
+    Node.ManagerStatus status = node == null ? null : node.manager();
+    return status != null
+        && whereabouts().equals(new ManageRequest(status.address(), status.raft()));
   }
 
   /** Reads the log and follows it; after {@link #listen}. */

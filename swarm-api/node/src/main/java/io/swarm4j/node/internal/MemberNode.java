@@ -57,6 +57,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -64,6 +65,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +96,6 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(1);
 
   private final Closeables resources = new Closeables();
-  private final NodeSettings settings;
   private final NodeDirectory directory;
   private final OwnCredentials own;
   private final GrpcEventLoops connections;
@@ -112,6 +114,9 @@ public final class MemberNode implements AutoCloseable {
   private final WorkerPart worker;
   private final FollowedState state = resources.own(new FollowedState());
   private final NetworkStateReceiver networkState = new NetworkStateReceiver(state);
+  private final AddressWatch addresses;
+  private final OwnTasks tasks;
+  private volatile NodeSettings settings;
   private @Nullable AutoCloseable following;
   private volatile @Nullable ManagerPart manager;
   private volatile @Nullable Host host;
@@ -152,16 +157,14 @@ public final class MemberNode implements AutoCloseable {
       network.begin(own.credentials().identity().node(), state::view, state.feed());
     }
     dataPlane =
-        network == null
-            ? HostDataPlane.of(settings, own, memory.managers(), state, this::managerNetwork)
-            : null;
+        network == null ? HostDataPlane.of(settings, own, state, this::managerNetwork) : null;
     if (dataPlane != null) {
       resources.own(dataPlane);
     }
     agent =
         new AgentAssembly(identity().node(), address, runtime, this::describe)
             .agent(agentLoop, time.newChance(), orLocalLeader(remote), names());
-    OwnTasks tasks = resources.own(new OwnTasks(agent.node(), address, time));
+    tasks = resources.own(new OwnTasks(agent.node(), address, time));
     agent.tell(tasks);
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
@@ -173,6 +176,32 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new WorkerPart(
                 () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
+    Places places = Objects.requireNonNull(directory.places());
+    addresses =
+        new AddressWatch(settings.hostname(), places, roles, HostAddresses::read, this::moveTo);
+  }
+
+  /** Looks for managers at these addresses, too. */
+  public void alsoTry(List<String> managers) {
+    known.alsoTry(managers);
+  }
+
+  /** Tells all parts, and through them the swarm, that this node has other addresses. */
+  private void moveTo(Places places) {
+    directory.save(places);
+    settings = settings.with(places.inUse(), settings.cluster());
+    if (dataPlane != null) {
+      dataPlane.moveTo(settings);
+    }
+    String address =
+        address(settings.runtime().network(), Objects.requireNonNull(directory.memory()));
+    agentLoop.execute(() -> tasks.moveTo(address));
+    agent.moveTo(address);
+    ManagerPart part = manager;
+    if (part != null) {
+      part.moveTo(Advertised.address(settings, 0).host());
+      announceUntilHeard(part);
+    }
   }
 
   /** Adds the node's name, labels, credentials and relay to what its runtime says. */
@@ -181,7 +210,11 @@ public final class MemberNode implements AutoCloseable {
     labels.putAll(settings.engineLabels());
     NodeDescription all =
         said.withHostname(settings.hostname()).withEngineLabels(labels).withTrust(own.describe());
-    return dataPlane == null ? all : all.withRelay(dataPlane.relay());
+    String trouble =
+        Stream.concat(Stream.of(said.trouble()), addressTroubles().stream())
+            .filter(each -> !each.isEmpty())
+            .collect(Collectors.joining("; "));
+    return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
   }
 
   /** Leads to the manager of this process if it leads, else over the network. */
@@ -253,7 +286,7 @@ public final class MemberNode implements AutoCloseable {
         new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::hear);
     group.askForKeysBy(calls);
     try {
-      part.listen(connections);
+      part.listen(connections, client, known);
       part.open();
       directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
     } catch (RuntimeException failed) {
@@ -324,7 +357,10 @@ public final class MemberNode implements AutoCloseable {
 
   private void announceUntilHeard(ManagerPart part) {
     if (part.manager().isLeading()) {
-      return; // it has written where it is found
+      if (!part.isRecorded() && manager == part) { // it may not lead for long enough to write it
+        agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
+      }
+      return;
     }
     announce(part, ANNOUNCE_LIMIT)
         .whenComplete(
@@ -358,6 +394,7 @@ public final class MemberNode implements AutoCloseable {
   /** Lets the agent look for a manager, and watches the certificate. */
   public void start() {
     renewal.start();
+    addresses.start();
     if (dataPlane != null) {
       dataPlane.start();
     }
@@ -401,7 +438,7 @@ public final class MemberNode implements AutoCloseable {
 
   /** What keeps this node from doing its part; empty if nothing does. */
   public List<String> troubles() {
-    List<String> found = new ArrayList<>();
+    List<String> found = new ArrayList<>(addressTroubles());
     ManagerPart part = manager;
     if (part != null) {
       part.manager().store().failure().ifPresent(why -> found.add(why.getMessage()));
@@ -413,6 +450,11 @@ public final class MemberNode implements AutoCloseable {
       found.add("this node has no session with the manager that leads");
     }
     return found;
+  }
+
+  private List<String> addressTroubles() {
+    List<String> lost = addresses.troubles();
+    return lost.isEmpty() && dataPlane != null ? dataPlane.troubles() : lost;
   }
 
   /** The part that makes this node a manager; null if it is a worker. */

@@ -1,52 +1,46 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.EntryOptions;
 import io.swarm4j.node.internal.rpc.HostPort;
-import java.net.Inet4Address;
-import java.net.NetworkInterface;
-import java.net.SocketException;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listen, advertise and data path addresses of a node.
+ * The listen, advertise and data path addresses of a node. Before {@link Places} has settled them,
+ * a host may be the name of an interface.
  *
- * @param listen where it listens for other nodes
- * @param advertise where they find it; null to derive it
- * @param dataAddress the address of its tasks; null to derive it
+ * @param listen where it listens for other nodes; null for {@link #ANYWHERE}
+ * @param advertise where they find it; null to derive it. Port 0 is that of the listener
+ * @param dataAddress where they send the traffic of tasks; null for the advertised one
  */
 public record NodeAddresses(
-    HostPort listen, @Nullable HostPort advertise, @Nullable String dataAddress) {
+    @Nullable HostPort listen, @Nullable HostPort advertise, @Nullable String dataAddress) {
+  /** Nothing is named. */
+  static final NodeAddresses NONE = new NodeAddresses(null, null, null);
+
+  private static final HostPort ANYWHERE = new HostPort("0.0.0.0", HostPort.DEFAULT_PORT);
+  private static final Set<String> ANY = Set.of("0.0.0.0", "::", "*");
 
   /** The same, but for what is told otherwise. */
-  public NodeAddresses with(EntryOptions options) {
+  NodeAddresses with(EntryOptions options) {
     return new NodeAddresses(
-        options.listen() == null ? listen : parse(options.listen(), listen.port()),
-        options.advertise() == null ? advertise : parse(options.advertise(), 0),
-        options.dataAddress() == null ? dataAddress : host(options.dataAddress()));
+        options.listen() == null ? listen : HostPort.parse(options.listen(), listener().port()),
+        options.advertise() == null ? advertise : HostPort.parse(options.advertise(), 0),
+        options.dataAddress() == null ? dataAddress : options.dataAddress());
   }
 
-  /** Without a port it gets the given one; 0 is that of the listener, once it is known. */
-  public static HostPort parse(String text, int port) {
-    HostPort read = HostPort.parse(text, port);
-    return new HostPort(host(read.host()), read.port());
+  /** Where it listens, named or not. */
+  HostPort listener() {
+    return listen == null ? ANYWHERE : listen;
   }
 
-  /** The first address of an interface of that name, or the text itself. */
-  private static String host(String text) {
-    try {
-      NetworkInterface named = NetworkInterface.getByName(text);
-      return named == null
-          ? text
-          : named
-              .inetAddresses()
-              .filter(address -> address instanceof Inet4Address)
-              .findFirst()
-              .orElseThrow(
-                  () -> new UnavailableException("interface " + text + " has no IPv4 address"))
-              .getHostAddress();
-    } catch (SocketException unknown) {
-      throw new UnavailableException("the interfaces of this machine cannot be read", unknown);
-    }
+  /** Whether it listens on all addresses of its host. */
+  public boolean listensAnywhere() {
+    return ANY.contains(listener().host());
+  }
+
+  /** The host to advertise; null if that is not settled. */
+  @Nullable String advertisedHost() {
+    return advertise == null ? null : advertise.host();
   }
 }

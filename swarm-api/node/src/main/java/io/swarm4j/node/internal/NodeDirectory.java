@@ -3,7 +3,6 @@ package io.swarm4j.node.internal;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
@@ -236,41 +235,23 @@ public final class NodeDirectory implements AutoCloseable {
             .collect(Collectors.toMap(peer -> peer[0], peer -> peer[1])));
   }
 
-  /**
-   * Where the node was told to be when it became a member; {@code fallback} if nothing was, or any
-   * port would do.
-   */
-  public NodeAddresses addresses(NodeAddresses fallback) {
+  /** What a member remembers of its addresses; null if nothing. */
+  @Nullable Places places() {
     Path file = path.resolve(PLACES);
     if (!Files.exists(file)) {
-      return fallback;
+      return null;
     }
     Properties read = new Properties();
     try {
       read.load(new StringReader(read(file)));
-      String listen = read.getProperty("listen");
-      String advertise = read.getProperty("advertise", "");
-      String data = read.getProperty("data", "");
-      return new NodeAddresses(
-          listen == null || listen.endsWith(":0") ? fallback.listen() : HostPort.parse(listen),
-          advertise.isEmpty() ? null : HostPort.parse(advertise),
-          data.isEmpty() ? null : data);
+      return Places.read(read);
     } catch (IOException | IllegalArgumentException | SwarmException damaged) {
       throw damaged(file, damaged);
     }
   }
 
-  public void save(NodeAddresses addresses) {
-    HostPort advertise = addresses.advertise();
-    replace(
-        PLACES,
-        "# written by Swarm4J\nlisten="
-            + addresses.listen()
-            + "\nadvertise="
-            + (advertise == null ? "" : advertise)
-            + "\ndata="
-            + (addresses.dataAddress() == null ? "" : addresses.dataAddress())
-            + "\n");
+  public void save(Places places) {
+    replace(PLACES, "# written by Swarm4J\n" + places.text());
   }
 
   private static List<String> list(String text) {

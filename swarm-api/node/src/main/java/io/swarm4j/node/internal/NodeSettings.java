@@ -32,11 +32,7 @@ public record NodeSettings(
   }
 
   public HostPort listen() {
-    return addresses.listen();
-  }
-
-  @Nullable HostPort advertise() {
-    return addresses.advertise();
+    return addresses.listener();
   }
 
   public @Nullable String dataAddress() {

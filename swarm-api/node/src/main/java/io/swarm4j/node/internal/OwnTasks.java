@@ -63,6 +63,11 @@ final class OwnTasks implements AgentListener, AutoCloseable {
     }
   }
 
+  void moveTo(String address) {
+    NodeStatus now = self.status();
+    change(known -> known.withStatus(new NodeStatus(now.state(), "", address, now.since())));
+  }
+
   FollowedState state() {
     return state;
   }

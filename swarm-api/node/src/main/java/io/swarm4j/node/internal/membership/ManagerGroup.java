@@ -29,10 +29,14 @@ import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,14 +54,22 @@ public final class ManagerGroup {
   private static final int PORTS = 10_000;
   private static final int TRIES = 100;
 
+  /** Enough for an election, and for the new leader to record the address. */
+  private static final Duration SUGGESTED_FOR = Duration.ofSeconds(30);
+
   private final NodeDirectory directory;
   private final KeyVault keys;
   private final MissingKeys missing;
   private final RaftLog log;
   private final AddressBook addresses;
-  private final HostPort own;
   private final RaftPeerAuthorizer authorizer;
   private final Map<String, String> known = new ConcurrentHashMap<>();
+  private final Map<String, Suggestion> suggested = new HashMap<>();
+  private final Time time;
+  private volatile HostPort own;
+
+  /** Where a manager has said that it is, against what the state says. */
+  private record Suggestion(HostPort address, Instant until) {}
 
   private ManagerGroup(
       NodeDirectory directory,
@@ -66,7 +78,9 @@ public final class ManagerGroup {
       RaftLog log,
       AddressBook addresses,
       HostPort own,
-      RaftPeerAuthorizer authorizer) {
+      RaftPeerAuthorizer authorizer,
+      Time time) {
+    this.time = time;
     this.authorizer = authorizer;
     this.directory = directory;
     this.keys = keys;
@@ -138,7 +152,8 @@ public final class ManagerGroup {
                 .missingKeys(missing)
                 .time(settings.time())
                 .build());
-    return new ManagerGroup(directory, keys, missing, log, addresses, address, authorizer);
+    return new ManagerGroup(
+        directory, keys, missing, log, addresses, address, authorizer, settings.time());
   }
 
   /** Whether this manager knows of no other; if there is one all the same, they vote. */
@@ -232,6 +247,11 @@ public final class ManagerGroup {
     return own;
   }
 
+  /** Its host has another address; the port stays. */
+  public void moveTo(String host) {
+    own = new HostPort(host, own.port());
+  }
+
   /** What a new manager is told. */
   public Group invitation() {
     return new Group(log.group().toString(), new Payload(log.keys().toBytes()));
@@ -255,14 +275,44 @@ public final class ManagerGroup {
   }
 
   /** Learns where a manager's share is found; returns whether that is news. Does not block. */
-  public boolean learn(NodeId manager, String address) {
-    if (address.isEmpty() || address.equals(known.put(manager.toString(), address))) {
+  public synchronized boolean learn(NodeId manager, String address) {
+    if (address.isEmpty()) {
       return false;
     }
-    if (!address.equals(own.toString())) {
-      addresses.put(manager.toString(), HostPort.parse(address).unresolved());
+    String id = manager.toString();
+    HostPort there = HostPort.parse(address);
+    Suggestion other = suggested.get(id);
+    if (other == null || other.address().equals(there) || time.now().isAfter(other.until())) {
+      suggested.remove(id);
+      if (!there.equals(own)) {
+        addresses.put(id, there.unresolved());
+      }
+    }
+    return !address.equals(known.put(id, address));
+  }
+
+  /**
+   * Calls a manager where it says that it is, for a while or until the state agrees.
+   *
+   * @return whether it is one of the group
+   */
+  synchronized boolean suggest(NodeId manager, HostPort address) {
+    String id = manager.toString();
+    if (addresses.find(id).isEmpty() || address.equals(own)) {
+      return false;
+    }
+    if (!address.toString().equals(known.get(id))) {
+      suggested.put(id, new Suggestion(address, time.now().plus(SUGGESTED_FOR)));
+      addresses.put(id, address.unresolved());
     }
     return true;
+  }
+
+  /** Whether a manager's share is called at an address. */
+  public boolean isAt(NodeId manager, String address) {
+    return addresses
+        .find(manager.toString())
+        .equals(Optional.of(HostPort.parse(address).unresolved()));
   }
 
   /** Keeps what was learnt over a restart. */

@@ -33,7 +33,6 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
@@ -72,9 +71,10 @@ public final class HostDataPlane implements AutoCloseable {
   private final GrpcEventLoops connections;
   private final RelayServer server;
   private final RelayClient client;
-  private final String address;
   private final Loop loop;
   private final MachinePlane plane;
+  private volatile String address;
+  private volatile List<String> troubles = List.of();
   private View seen = View.EMPTY;
   private boolean carried;
   private boolean warned;
@@ -91,11 +91,11 @@ public final class HostDataPlane implements AutoCloseable {
     Time time = settings.time();
     this.state = state;
     this.managers = managers;
-    this.outside = localhost ? ownAddress(host) : List.of();
+    this.outside = localhost ? outside(settings) : List.of();
     this.plane = new MachinePlane(name + "-machine", time, localhost, neighbours());
     this.connections = new GrpcEventLoops("swarm-" + name + "-relay", time);
     try {
-      this.server = listen(settings, own, state, connections);
+      this.server = listen(settings, host, own, state, connections);
     } catch (RuntimeException refused) {
       connections.close();
       throw refused;
@@ -109,18 +109,16 @@ public final class HostDataPlane implements AutoCloseable {
    * The machine of a node that others reach from elsewhere; null for one that is at a loopback
    * address, and whose swarm therefore has no other machine.
    *
-   * @param known where managers are found
    * @param state what the node knows of the swarm
    * @param managers gives the network of the manager in this process, if there is one
    */
   public static @Nullable HostDataPlane of(
       NodeSettings settings,
       OwnCredentials own,
-      List<String> known,
       FollowedState state,
       Supplier<@Nullable ManagerNetwork> managers) {
     try {
-      String host = address(settings, known);
+      String host = address(settings);
       return machine().isEmpty() || InetAddress.getByName(host).isLoopbackAddress()
           ? null
           : new HostDataPlane(settings, host, own, state, managers);
@@ -132,19 +130,10 @@ public final class HostDataPlane implements AutoCloseable {
     }
   }
 
-  /** Where others find this node; of several addresses the one that leads to the managers. */
-  private static String address(NodeSettings settings, List<String> known) throws IOException {
-    try {
-      return Advertised.address(settings, 0).host();
-    } catch (InvalidSpecException several) {
-      if (known.isEmpty()) {
-        throw several;
-      }
-      try (DatagramSocket route = new DatagramSocket()) {
-        route.connect(HostPort.parse(known.get(0)).resolve()); // which sends nothing
-        return route.getLocalAddress().getHostAddress();
-      }
-    }
+  /** Where others send the traffic of tasks. A loopback address is no data path. */
+  private static String address(NodeSettings settings) {
+    String data = settings.dataAddress();
+    return data == null || data.startsWith("127.") ? Advertised.address(settings, 0).host() : data;
   }
 
   /** Tells loopback networks apart; empty where that is not known. */
@@ -156,6 +145,14 @@ public final class HostDataPlane implements AutoCloseable {
     } catch (IOException | UnsupportedOperationException unknown) {
       return "";
     }
+  }
+
+  /** Where other machines find published ports. */
+  private static List<Ip> outside(NodeSettings settings) {
+    String advertised = Advertised.address(settings, 0).host();
+    List<Ip> own = ownAddress(advertised);
+    String behind = own.isEmpty() ? Advertised.behind(advertised) : null;
+    return behind == null ? own : ownAddress(behind);
   }
 
   /** None if other machines know this one by an address that it does not have itself. */
@@ -171,8 +168,16 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   private static RelayServer listen(
-      NodeSettings settings, OwnCredentials own, FollowedState state, GrpcEventLoops connections) {
-    HostPort nodes = settings.listen();
+      NodeSettings settings,
+      String host,
+      OwnCredentials own,
+      FollowedState state,
+      GrpcEventLoops connections) {
+    boolean apart =
+        host.equals(settings.dataAddress())
+            && !settings.addresses().listensAnywhere()
+            && !ownAddress(host).isEmpty();
+    HostPort nodes = apart ? new HostPort(host, settings.listen().port()) : settings.listen();
     int usual = nodes.port() == 0 ? 0 : nodes.port() + PORTS_BEFORE;
     try {
       return new RelayServer(
@@ -184,6 +189,27 @@ public final class HostDataPlane implements AutoCloseable {
       LOG.info("port {} is taken: other machines reach tasks at {}", usual, other.port());
       return other;
     }
+  }
+
+  /** The node has other addresses. */
+  public void moveTo(NodeSettings settings) {
+    address = new HostPort(address(settings), server.port()).toString();
+    troubles =
+        outside.isEmpty() || outside.equals(outside(settings))
+            ? List.of()
+            : List.of(
+                "node "
+                    + name
+                    + " has moved to "
+                    + Advertised.address(settings, 0).host()
+                    + ", but opens published ports at "
+                    + outside.get(0)
+                    + "; restart it");
+  }
+
+  /** What has not followed to other addresses. */
+  public List<String> troubles() {
+    return troubles;
   }
 
   /** How other machines reach the tasks of this node. */

@@ -10,6 +10,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.relay.RelayProtocol;
@@ -112,7 +113,10 @@ public final class AuthInterceptor implements ServerInterceptor {
       return refuse(call, Status.UNAUTHENTICATED.withDescription(unknown.getMessage()));
     }
     boolean asManager = FOR_MANAGERS.contains(method);
-    Status denied = membership.judge(caller, asManager);
+    Status denied =
+        method.equals(NodeProtocol.LOCATE.getFullMethodName())
+            ? judgeAsPeer(caller)
+            : membership.judge(caller, asManager);
     if (denied != null) {
       return refuse(call, denied);
     }
@@ -125,6 +129,13 @@ public final class AuthInterceptor implements ServerInterceptor {
         ? new ReauthorizingCall<>(call, () -> membership.judge(caller, asManager))
             .begin(watched -> Contexts.interceptCall(context, watched, headers, next))
         : Contexts.interceptCall(context, call, headers, next);
+  }
+
+  /** A manager that has no leader may not have read enough of its log to know the others. */
+  private @Nullable Status judgeAsPeer(NodeIdentity caller) {
+    Status denied = membership.judge(caller, true);
+    boolean unknownYet = denied != null && denied.getCode() == Status.Code.UNAVAILABLE;
+    return unknownYet && caller.role() == NodeRole.MANAGER ? null : denied;
   }
 
   /** A node that joins or comes back must understand all that the swarm's state may hold by now. */

@@ -134,7 +134,7 @@ public final class LeaderCalls implements AutoCloseable {
       next.clear();
       tried.clear();
       hope = false;
-      next.addAll(managers.all());
+      next.addAll(managers.candidates());
       step();
     }
 

@@ -226,7 +226,7 @@ public final class ManagerClient implements AutoCloseable {
     }
 
     /** Whether another manager, or the same one later, may do it. */
-    boolean isPassing() {
+    public boolean isPassing() {
       return switch (status.getCode()) {
         case UNAVAILABLE, DEADLINE_EXCEEDED, ALREADY_EXISTS, RESOURCE_EXHAUSTED -> true;
         default -> false;

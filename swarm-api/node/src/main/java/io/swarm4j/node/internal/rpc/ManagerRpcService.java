@@ -19,6 +19,7 @@ import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.membership.Departures;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.membership.PeerSearch;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Answer;
 import io.swarm4j.node.internal.rpc.NodeProtocol.AuditRequest;
@@ -59,6 +60,7 @@ import org.slf4j.LoggerFactory;
 public record ManagerRpcService(
     Manager manager,
     ManagerGroup group,
+    PeerSearch peers,
     EarlyCalls early,
     ManagerAssembly assembly,
     JoinService joins,
@@ -96,16 +98,8 @@ public record ManagerRpcService(
     NodeId caller = AuthInterceptor.CALLER.get().node();
     HostPort.parse(request.address());
     HostPort.parse(request.raft());
-    try {
-      sessions.requireOnly(caller, AuthInterceptor.INCARNATION.get());
-      requireMoved(caller, request);
-    } catch (DuplicateNodeException duplicate) {
-      LOG.warn("manager at {} refused: {}", request.raft(), duplicate.getMessage());
-      throw duplicate;
-    }
-    return manager
-        .control()
-        .submit(tx -> requireManager(tx, caller))
+    return requireOnly(caller, request)
+        .thenCompose(only -> manager.control().submit(tx -> requireManager(tx, caller)))
         .thenCompose(
             node -> {
               learned.accept(caller, request.raft());
@@ -115,16 +109,42 @@ public record ManagerRpcService(
         .whenComplete((done, failure) -> takeOutAgain(caller, failure));
   }
 
-  /** A manager that answers where it was has not come back at another place. */
-  private void requireMoved(NodeId caller, ManageRequest request) {
+  @Override
+  public CompletionStage<ManageRequest> locate(ManageRequest request) {
+    NodeId caller = AuthInterceptor.CALLER.get().node();
+    return CompletableFuture.completedFuture(peers.called(caller, request));
+  }
+
+  /** Fails if another process has the caller's identity. */
+  private CompletionStage<Void> requireOnly(NodeId caller, ManageRequest request) {
+    try {
+      sessions.requireOnly(caller, AuthInterceptor.INCARNATION.get());
+    } catch (DuplicateNodeException duplicate) {
+      throw refused(request, duplicate);
+    }
     Node node = manager.store().view().node(caller);
     Node.ManagerStatus known = node == null ? null : node.manager();
-    if (known != null
-        && !known.raft().isEmpty()
-        && !known.raft().equals(request.raft())
-        && group.answering().contains(caller)) {
-      throw new DuplicateNodeException(caller);
+    if (known == null
+        || !manager.isLeading()
+        || known.raft().isEmpty()
+        || known.raft().equals(request.raft())
+        || !group.answering().contains(caller)
+        || group.isAt(caller, request.raft())) {
+      return CompletableFuture.completedFuture(null);
     }
+    return peers // its log answers: that of a twin, or its own if the host has both addresses
+        .hasLeft(known.address(), request)
+        .thenAccept(
+            left -> {
+              if (!left) {
+                throw refused(request, new DuplicateNodeException(caller));
+              }
+            });
+  }
+
+  private static RuntimeException refused(ManageRequest request, DuplicateNodeException why) {
+    LOG.warn("manager at {} refused: {}", request.raft(), why.getMessage());
+    return why;
   }
 
   private Node requireManager(Transaction tx, NodeId caller) {

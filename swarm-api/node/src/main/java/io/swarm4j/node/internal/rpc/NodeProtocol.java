@@ -71,6 +71,10 @@ public final class NodeProtocol {
   public static final MethodDescriptor<ManageRequest, Done> MANAGE =
       method("Manage", MethodType.UNARY, ManageRequest.class, Done.class);
 
+  /** The caller says where it is, and the manager that is asked does, too. Managers only. */
+  public static final MethodDescriptor<ManageRequest, ManageRequest> LOCATE =
+      method("Locate", MethodType.UNARY, ManageRequest.class, ManageRequest.class);
+
   /** What the manager that is asked has on record. Managers only. */
   static final MethodDescriptor<AuditRequest, AuditReport.Part> AUDIT =
       method("Audit", MethodType.UNARY, AuditRequest.class, AuditReport.Part.class);

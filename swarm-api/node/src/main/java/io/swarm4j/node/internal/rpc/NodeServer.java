@@ -55,6 +55,8 @@ public final class NodeServer implements AutoCloseable {
 
     CompletionStage<Done> manage(NodeProtocol.ManageRequest request);
 
+    CompletionStage<NodeProtocol.ManageRequest> locate(NodeProtocol.ManageRequest request);
+
     CompletionStage<Done> leave(NodeProtocol.LeaveRequest request);
 
     CompletionStage<NodeProtocol.Drained> drain(NodeProtocol.DrainRequest request);
@@ -94,6 +96,7 @@ public final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.RENEW, unary(calls::renew, calls))
             .addMethod(NodeProtocol.WRITE, unary(calls::write, calls))
             .addMethod(NodeProtocol.MANAGE, unary(calls::manage, calls))
+            .addMethod(NodeProtocol.LOCATE, unary(calls::locate, calls))
             .addMethod(NodeProtocol.LEAVE, unary(calls::leave, calls))
             .addMethod(NodeProtocol.DRAIN, unary(calls::drain, calls))
             .addMethod(NodeProtocol.ATTACH, unary(calls::attach, calls))

@@ -107,7 +107,7 @@ public final class RemoteManagers implements Managers {
     public void onMessage(FromManager message) {
       if (message instanceof FromManager.Says says) {
         if (says.message() instanceof ToNode.Registered) {
-          known.leads(address.toString());
+          known.reached(address.toString());
         }
         receiver.accept(says.message());
       } else {

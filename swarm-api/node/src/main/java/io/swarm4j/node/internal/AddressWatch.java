@@ -1,0 +1,116 @@
+package io.swarm4j.node.internal;
+
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Notices that the host of a running node has lost one of the node's addresses, and follows the
+ * change, or reports it if the address was named.
+ */
+final class AddressWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
+  static final Duration PERIOD = Duration.ofSeconds(2);
+
+  private final String node;
+  private final Loop loop;
+  private final Supplier<HostAddresses> host;
+  private final Consumer<Places> moved;
+  private final Set<String> had = new HashSet<>();
+  private Places places;
+  private boolean missedBefore;
+  private volatile List<String> troubles = List.of();
+
+  /**
+   * Looks at nothing before {@link #start}.
+   *
+   * @param node its name, for messages
+   * @param moved gets the new addresses, on the loop
+   */
+  AddressWatch(
+      String node, Places places, Loop loop, Supplier<HostAddresses> host, Consumer<Places> moved) {
+    this.node = node;
+    this.places = places;
+    this.loop = loop;
+    this.host = host;
+    this.moved = moved;
+  }
+
+  void start() {
+    if (!inUse().allMatch(each -> Places.isLoopback(each) || each.equals("0.0.0.0"))) {
+      loop.execute(this::look);
+    }
+  }
+
+  /** A sentence for each address that is lost. Any thread. */
+  List<String> troubles() {
+    return troubles;
+  }
+
+  private Stream<String> inUse() {
+    NodeAddresses all = places.inUse();
+    return Stream.of(all.advertisedHost(), all.dataAddress(), all.listener().host())
+        .filter(Objects::nonNull)
+        .distinct();
+  }
+
+  private void look() {
+    loop.schedule(PERIOD, this::look);
+    try {
+      compare(host.get());
+    } catch (SwarmException failed) {
+      LOG.debug("the addresses of the host are looked at again", failed);
+    }
+  }
+
+  private void compare(HostAddresses present) {
+    boolean misses = !lost(present).isEmpty();
+    boolean lasts = misses && missedBefore; // a lease that is renewed is gone for a moment
+    missedBefore = misses;
+    if (lasts) {
+      Places now = places.follow(present);
+      if (!now.inUse().equals(places.inUse())) {
+        List<String> before = inUse().toList();
+        moved.accept(now);
+        places = now;
+        LOG.info("the addresses of this node have changed from {} to {}", before, inUse().toList());
+      }
+    }
+    List<String> found =
+        lasts ? lost(present).stream().map(each -> sentence(each, present)).toList() : List.of();
+    found.stream().filter(each -> !troubles.contains(each)).forEach(LOG::warn);
+    troubles = found;
+  }
+
+  /** One that the host never had may be translated. */
+  private List<String> lost(HostAddresses present) {
+    inUse().filter(present::has).forEach(had::add);
+    return inUse().filter(each -> had.contains(each) && !present.has(each)).toList();
+  }
+
+  private String sentence(String address, HostAddresses present) {
+    NodeAddresses all = places.inUse();
+    String setting;
+    if (address.equals(all.listener().host())) {
+      setting = "listen";
+    } else {
+      setting = address.equals(all.advertisedHost()) ? "advertise" : "data-path-addr";
+    }
+    return "the host of node "
+        + node
+        + " no longer has the node's address "
+        + address
+        + (present.usable().isEmpty() ? "" : ", only " + String.join(", ", present.usable()))
+        + "; give it back, or restart the node with the new one in the setting "
+        + setting;
+  }
+}

@@ -1,0 +1,196 @@
+package io.swarm4j.node.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.node.EntryOptions;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.time.VirtualTime;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class PlacesTest {
+  private static final List<String> MANAGERS = List.of("10.0.0.9:2377");
+  private static final NodeAddresses NONE = NodeAddresses.NONE;
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final List<String> moves = new ArrayList<>();
+  private HostAddresses host = host("eth0=10.0.0.1");
+
+  /** The route to the managers leaves from the last address. */
+  private static HostAddresses host(String... addresses) {
+    List<HostAddresses.Entry> all =
+        Stream.of(addresses)
+            .map(each -> each.split("=", -1))
+            .map(each -> new HostAddresses.Entry(each[1], each[0], true))
+            .toList();
+    return new HostAddresses(
+        all, Set.of("eth0", "eth1"), peer -> all.get(all.size() - 1).address());
+  }
+
+  private static NodeAddresses advertise(String address) {
+    return new NodeAddresses(null, HostPort.parse(address, 0), null);
+  }
+
+  private Places join(NodeAddresses configured, String advertise, String data) {
+    return Places.of(configured)
+        .with(new EntryOptions(null, advertise, data, Availability.ACTIVE))
+        .settle(host, MANAGERS);
+  }
+
+  private Places restart(Places before, NodeAddresses configured) {
+    return read(before.text()).reconfigured(configured).settle(host, MANAGERS);
+  }
+
+  private static Places read(String text) {
+    Properties file = new Properties();
+    try {
+      file.load(new StringReader(text));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return Places.read(file);
+  }
+
+  private static String at(Places places) {
+    return places.inUse().advertisedHost();
+  }
+
+  private AddressWatch watch(Places places) {
+    AddressWatch watch =
+        new AddressWatch("w1", places, time.newLoop("w1"), () -> host, now -> moves.add(at(now)));
+    watch.start();
+    look(1);
+    return watch;
+  }
+
+  private void look(int times) {
+    time.advance(AddressWatch.PERIOD.multipliedBy(times));
+  }
+
+  @Test
+  void aSecondAddressChangesNothing() {
+    Places chosen = join(NONE, null, null);
+    Places ofLink = join(NONE, "eth0", "eth0");
+    host = host("eth0=10.0.0.150", "eth0=10.0.0.1", "vpn0=172.16.0.1");
+
+    assertThat(restart(chosen, NONE)).isEqualTo(chosen);
+    assertThat(restart(ofLink, NONE)).isEqualTo(ofLink);
+  }
+
+  @Test
+  void aChosenAddressThatIsGoneGivesWayToThatOfItsInterface() {
+    Places before = join(NONE, null, null);
+    host = host("eth0=10.0.0.11", "vpn0=172.16.0.1");
+
+    assertThat(at(restart(before, NONE))).isEqualTo("10.0.0.11");
+  }
+
+  @Test
+  void ofSeveralAddressesTheOneThatLeadsToTheManagersIsChosen() {
+    host = host("vpn0=172.16.0.1", "eth0=10.0.0.1");
+
+    assertThat(at(join(NONE, null, null))).isEqualTo("10.0.0.1");
+    assertThatThrownBy(() -> Places.of(NONE).settle(host, List.of()))
+        .isInstanceOf(InvalidSpecException.class)
+        .hasMessageContainingAll("172.16.0.1", "10.0.0.1", "multiple addresses");
+  }
+
+  @Test
+  void whatWasNamedLastCounts() {
+    Places joined = join(advertise("10.0.0.1"), "203.0.113.1", null);
+    Places changed = restart(joined, advertise("10.0.0.11"));
+
+    assertThat(at(restart(joined, advertise("10.0.0.1")))).isEqualTo("203.0.113.1");
+    assertThat(at(restart(restart(joined, NONE), advertise("10.0.0.1")))).isEqualTo("203.0.113.1");
+    assertThat(at(changed)).isEqualTo("10.0.0.11");
+    assertThat(at(restart(changed, NONE))).isEqualTo("10.0.0.11");
+  }
+
+  @Test
+  void aNewListenAddressTakesAnAdvertisedOneOfTheHostAlongButNoTranslatedOne() {
+    Places own = join(NONE, "10.0.0.1", null);
+    Places translated = join(NONE, "203.0.113.1", null);
+    NodeAddresses listen = new NodeAddresses(HostPort.parse("10.0.0.11"), null, null);
+
+    assertThat(at(restart(own, listen))).isEqualTo("10.0.0.11");
+    assertThat(at(restart(translated, listen))).isEqualTo("203.0.113.1");
+  }
+
+  @Test
+  void aDataPathOfItsOwnStaysWhenTheAdvertisedAddressChanges() {
+    Places apart = restart(join(NONE, "10.0.0.1", "10.1.0.1"), advertise("10.0.0.11"));
+    Places same = restart(join(NONE, "10.0.0.1", "10.0.0.1"), advertise("10.0.0.11"));
+
+    assertThat(apart.inUse().dataAddress()).isEqualTo("10.1.0.1");
+    assertThat(same.inUse().dataAddress()).isNull();
+  }
+
+  @Test
+  void whatAnEarlierVersionHasStoredCountsUntilASettingSaysOtherwise() {
+    Places earlier = read("listen=0.0.0.0:2377\nadvertise=10.0.0.5:0\ndata=\n");
+    Places chosen = read("listen=0.0.0.0:2377\nadvertise=\ndata=\n").foundAt("10.0.0.1");
+    host = host("eth0=10.0.0.1", "eth0=10.0.0.150");
+
+    assertThat(at(restart(earlier, NONE))).isEqualTo("10.0.0.5");
+    assertThat(at(restart(earlier, advertise("10.0.0.11")))).isEqualTo("10.0.0.11");
+    assertThat(at(restart(chosen, NONE))).isEqualTo("10.0.0.1");
+  }
+
+  @Test
+  void anInterfaceWithoutAnAddressIsRefused() {
+    assertThatThrownBy(() -> join(NONE, "eth1", null))
+        .hasMessage("interface eth1 has no IPv4 address");
+  }
+
+  @Test
+  void aRunningNodeFollowsItsInterface() {
+    AddressWatch chosen = watch(join(NONE, null, null));
+    AddressWatch named = watch(join(NONE, "eth0", null));
+
+    host = host("vpn0=172.16.0.1");
+    look(3);
+    assertThat(moves).isEmpty();
+    assertThat(chosen.troubles()).hasSize(1);
+
+    host = host("vpn0=172.16.0.1", "eth0=10.0.0.22");
+    look(1);
+    assertThat(moves).containsExactly("10.0.0.22", "10.0.0.22");
+    assertThat(List.of(chosen.troubles(), named.troubles())).allMatch(List::isEmpty);
+  }
+
+  @Test
+  void aNamedAddressThatIsLostIsReportedUntilItIsBack() {
+    AddressWatch watch = watch(join(NONE, "10.0.0.1", null));
+
+    host = host("eth0=10.0.0.22");
+    look(2);
+    assertThat(watch.troubles())
+        .containsExactly(
+            "the host of node w1 no longer has the node's address 10.0.0.1, only 10.0.0.22; give it"
+                + " back, or restart the node with the new one in the setting advertise");
+
+    host = host("eth0=10.0.0.1");
+    look(1);
+    assertThat(watch.troubles()).isEmpty();
+    assertThat(moves).isEmpty();
+  }
+
+  @Test
+  void aTranslatedAddressIsNotMissed() {
+    AddressWatch watch = watch(join(NONE, "203.0.113.1", null));
+
+    look(3);
+
+    assertThat(watch.troubles()).isEmpty();
+  }
+}
