@@ -26,6 +26,8 @@ module io.swarm4j.network {
   exports io.swarm4j.network.endpoint to
       io.swarm4j,
       io.swarm4j.node;
+  exports io.swarm4j.network.internal to
+      io.swarm4j;
   exports io.swarm4j.network.ports to
       io.swarm4j,
       io.swarm4j.node;

@@ -27,6 +27,7 @@ import io.swarm4j.internal.history.HistoryApi;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
@@ -39,6 +40,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -207,6 +209,24 @@ public final class Swarm implements AutoCloseable {
   /** Finds and repairs differences between the intended and the actual network configuration. */
   public Doctor doctor() {
     return new DoctorApi(engine);
+  }
+
+  /**
+   * Injects partitions, latency, crashes and power failures.
+   *
+   * @throws ConflictException unless the swarm was started with {@link Builder#faults}
+   */
+  public Faults faults() {
+    return engine
+        .nodes()
+        .faults()
+        .orElseThrow(
+            () ->
+                new ConflictException(
+                    "swarm "
+                        + name()
+                        + " has no faults switched on; start it with Swarm.builder().faults(true),"
+                        + " or use the FaultScript of a simulated swarm"));
   }
 
   /** The swarm's source of time, threads and randomness. */
@@ -411,6 +431,7 @@ public final class Swarm implements AutoCloseable {
     private @Nullable Path dataDirectory;
     private boolean network = true;
     private boolean localhost;
+    private boolean faults;
     private @Nullable Subnet block;
     private Duration startTimeout = Duration.ofSeconds(30);
     private AccessPolicy access = AccessPolicy.OPEN;
@@ -534,6 +555,15 @@ public final class Swarm implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Whether {@link Swarm#faults} can be used; false by default. The traffic of tasks then passes
+     * relays, which costs some speed, so this is for tests.
+     */
+    public Builder faults(boolean enabled) {
+      faults = enabled;
+      return this;
+    }
+
     /** Who may run commands in tasks and attach to them; by default everybody. */
     public Builder access(AccessPolicy policy) {
       access = policy;
@@ -580,6 +610,11 @@ public final class Swarm implements AutoCloseable {
           .unique(nodes, NodeOptions::name, "nodes")
           .duration(startTimeout, "startTimeout")
           .that(
+              !faults || !(time instanceof VirtualTime),
+              "faults",
+              faults,
+              "false on virtual time, where a SimulatedSwarm has the faults")
+          .that(
               block == null || (block.address().isV4() && block.prefix() == BLOCK_PREFIX),
               "addresses",
               block,
@@ -595,6 +630,7 @@ public final class Swarm implements AutoCloseable {
               .placement(placement)
               .network(network && time instanceof RealTime)
               .localhost(localhost)
+              .faults(faults)
               .startTimeout(startTimeout)
               .access(access)
               .registry(registry);

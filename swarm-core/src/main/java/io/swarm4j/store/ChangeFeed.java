@@ -95,6 +95,37 @@ public final class ChangeFeed implements AutoCloseable {
     return watch;
   }
 
+  /**
+   * A feed of the commits of several replicas of one state, each from the replica that has it
+   * first. It continues while any of them does. To be made before they are opened.
+   */
+  public static ChangeFeed ofNewest(List<Store> replicas) {
+    ChangeFeed merged = new ChangeFeed();
+    Object order = new Object();
+    for (Store replica : replicas) {
+      replica.onCommit(
+          commit -> {
+            synchronized (order) {
+              merged.publishIfNew(commit);
+            }
+          });
+    }
+    return merged;
+  }
+
+  private void publishIfNew(Commit commit) {
+    long newest;
+    synchronized (lock) {
+      newest = last;
+    }
+    if (commit.revision() > newest + 1) {
+      restart(commit.revision() - 1); // that replica began with a snapshot
+    }
+    if (commit.revision() > newest) {
+      publish(commit);
+    }
+  }
+
   void publish(Commit commit) {
     List<Watch> wake;
     synchronized (lock) {

@@ -4,6 +4,7 @@ import io.swarm4j.model.Internal;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * Makes the logs of several managers that run in one JVM and keep their state on disk. An
@@ -31,4 +32,15 @@ public interface ReplicatedLogs {
    *     there to know the newest state
    */
   List<? extends ReplicatedLog> of(Path directory, List<String> managers, Time time);
+
+  /**
+   * The same for managers between which faults are injected.
+   *
+   * @param carries whether a call from one manager to another arrives; may block to delay it
+   * @throws UnsupportedOperationException if these logs cannot be cut off from each other
+   */
+  default List<? extends ReplicatedLog> of(
+      Path directory, List<String> managers, Time time, BiPredicate<String, String> carries) {
+    throw new UnsupportedOperationException(getClass().getName() + " supports no faults");
+  }
 }

@@ -3,15 +3,24 @@ package io.swarm4j.raft;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /** The managers of one JVM, by identity: the way they reach each other. Thread-safe. */
 public class JvmNetwork {
   private final Map<String, RaftServer> servers = new ConcurrentHashMap<>();
+  private final BiPredicate<String, String> carries;
 
   /** A network without members. */
-  public JvmNetwork() {}
+  public JvmNetwork() {
+    this((from, to) -> true);
+  }
+
+  /** One in which a call arrives only if {@code carries} says so of its two ends. */
+  JvmNetwork(BiPredicate<String, String> carries) {
+    this.carries = carries;
+  }
 
   /** The network as the transport uses it. */
   JvmServers registry() {
@@ -39,6 +48,6 @@ public class JvmNetwork {
 
   /** The server of a member, as another one reaches it; null if it can not. */
   @Nullable RaftServer reach(String from, String to) {
-    return servers.get(to);
+    return carries.test(from, to) ? servers.get(to) : null;
   }
 }

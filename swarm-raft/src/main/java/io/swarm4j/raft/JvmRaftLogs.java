@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 
 /** The logs of managers that run in one JVM and talk to each other there. */
 public final class JvmRaftLogs implements ReplicatedLogs {
@@ -34,6 +35,12 @@ public final class JvmRaftLogs implements ReplicatedLogs {
 
   @Override
   public List<RaftLog> of(Path directory, List<String> managers, Time time) {
+    return of(directory, managers, time, (from, to) -> true);
+  }
+
+  @Override
+  public List<RaftLog> of(
+      Path directory, List<String> managers, Time time, BiPredicate<String, String> carries) {
     GroupMigration migration = new GroupMigration(directory);
     migration.finish();
     Map<String, MemberFile> members = migration.members();
@@ -42,7 +49,7 @@ public final class JvmRaftLogs implements ReplicatedLogs {
       members = migration.members();
     }
     KeyRing keys = null;
-    JvmNetwork network = new JvmNetwork();
+    JvmNetwork network = new JvmNetwork(carries);
     List<RaftLog> logs = new ArrayList<>();
     Chance chance = time.newChance();
     UUID group =

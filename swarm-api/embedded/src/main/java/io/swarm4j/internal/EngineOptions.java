@@ -7,6 +7,7 @@ import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.stream.AccessPolicy;
@@ -32,6 +33,7 @@ public record EngineOptions(
     @Nullable Path dataDirectory,
     boolean network,
     boolean localhost,
+    boolean faults,
     @Nullable Subnet block,
     Duration startTimeout,
     AccessPolicy access,
@@ -59,6 +61,14 @@ public record EngineOptions(
         .access(AccessPolicy.OPEN)
         .audit(new AuditTrail(time.now()))
         .registry(ImageResolver.NONE);
+  }
+
+  /** The host names of the first managers, which share the log. */
+  public List<String> managers() {
+    return nodes.stream()
+        .filter(node -> node.role() == NodeRole.MANAGER)
+        .map(NodeOptions::name)
+        .toList();
   }
 
   /** What makes the runtime of a node; null for tasks in this JVM. */

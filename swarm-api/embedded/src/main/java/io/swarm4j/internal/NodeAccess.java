@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.Faults;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -45,6 +46,11 @@ public interface NodeAccess {
   /** Takes a node of this JVM away, as a power cut would; returns whether there was one. */
   default boolean haltNode(NodeId id) {
     return false;
+  }
+
+  /** What injects faults; empty unless this is a swarm in one JVM that has them switched on. */
+  default Optional<Faults> faults() {
+    return Optional.empty();
   }
 
   /**

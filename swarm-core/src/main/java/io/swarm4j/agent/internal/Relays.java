@@ -20,6 +20,12 @@ public interface Relays {
   void covers(TaskId task);
 
   /**
+   * Notes that code in this JVM has got the bare address of a peer. Unless it asks for relays, too,
+   * its traffic passes none.
+   */
+  void resolved(TaskId task);
+
+  /**
    * Where one TCP connection has to go, which the task opens right now. Blocks for a moment. During
    * a partition the result does not answer, so that the attempt times out.
    *

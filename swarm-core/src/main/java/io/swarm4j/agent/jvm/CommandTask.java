@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.util.Collections;
@@ -94,6 +95,11 @@ final class CommandTask implements JvmTask {
   @Override
   public InetSocketAddress bindAddress(int port) throws IOException {
     return task.bindAddress(port);
+  }
+
+  @Override
+  public Socket connect(String host, int port) throws IOException {
+    return task.connect(host, port);
   }
 
   @Override

@@ -17,11 +17,11 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -70,12 +69,10 @@ final class LiveTask implements JvmTask {
   private final Object lock = new Object();
   private final Map<String, BooleanSupplier> checks = new LinkedHashMap<>();
 
-  /** Clients take the first address of a name: it is another one each time. */
-  private final AtomicInteger lookups = new AtomicInteger();
-
   private final Map<String, List<Runnable>> signalHooks = new LinkedHashMap<>();
   private final PayloadFiles files;
   private final Listeners listeners;
+  private final Peers peers;
   private final Belongings belongings;
   private final TaskThreads threads;
   private final Teardown teardown;
@@ -107,6 +104,7 @@ final class LiveTask implements JvmTask {
     this.context = context;
     this.files = new PayloadFiles(context);
     this.listeners = new Listeners(this, context, awaitedPorts);
+    this.peers = new Peers(context);
     this.belongings = new Belongings(context.name());
     this.threads = threads;
     this.teardown = new Teardown(context.name(), time, threads, belongings);
@@ -359,7 +357,21 @@ final class LiveTask implements JvmTask {
 
   @Override
   public InetSocketAddress reach(String host, int port) throws IOException {
-    return TaskAddresses.reach(context, resolveAll(host), port);
+    return peers.reach(host, port);
+  }
+
+  @Override
+  public Socket connect(String host, int port) throws IOException {
+    InetSocketAddress server = peers.forOneConnection(host, port);
+    Socket socket = own(new Socket()); // first, so that the task's end aborts the attempt
+    try {
+      socket.connect(server);
+      return socket;
+    } catch (IOException failure) {
+      disown(socket);
+      socket.close();
+      throw failure;
+    }
   }
 
   @Override
@@ -369,9 +381,7 @@ final class LiveTask implements JvmTask {
 
   @Override
   public List<InetAddress> resolveAll(String host) throws UnknownHostException {
-    List<InetAddress> found = new ArrayList<>(TaskAddresses.resolve(context, host));
-    Collections.rotate(found, -lookups.getAndIncrement());
-    return found;
+    return peers.resolve(host);
   }
 
   /** Where those who attach write. */

@@ -9,6 +9,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
+import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.network.lb.Balancer;
 import io.swarm4j.network.lb.BalancerConfig;
 import io.swarm4j.network.lb.Frontend;
@@ -62,6 +63,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private final MachineAddresses machine;
   private final EndpointTable endpoints;
   private final NamePlane names;
+  private final @Nullable BackendRelays relays;
   private final List<Waiting> waiting = new ArrayList<>();
 
   /** Tasks with connections that did not drain in time. */
@@ -85,7 +87,13 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
   private record Waiting(Task task, long revision, CompletableFuture<Void> done) {}
 
   private UserSpacePlane(
-      String name, Loop loop, MachineAddresses machine, View start, NamePlane names) {
+      String name,
+      Loop loop,
+      MachineAddresses machine,
+      View start,
+      NamePlane names,
+      @Nullable BackendRelays relays) {
+    this.relays = relays;
     this.machine = machine;
     this.name = name;
     this.loop = loop;
@@ -112,10 +120,22 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
       Time time,
       MachineAddresses machine,
       Discovery discovery) {
+    return following(views, feed, name, time, machine, discovery, null);
+  }
+
+  /** For this library: the same whose balancer uses the relays of injected faults, if any. */
+  public static UserSpacePlane following(
+      Supplier<View> views,
+      ChangeFeed feed,
+      String name,
+      Time time,
+      MachineAddresses machine,
+      Discovery discovery,
+      @Nullable BackendRelays relays) {
     Loop loop = time.newLoop("swarm-" + name + "-network");
     View start = views.get();
     NamePlane names = new NamePlane(name, loop, Chance.secure(), discovery, machine::canListenOn);
-    UserSpacePlane plane = new UserSpacePlane(name, loop, machine, start, names);
+    UserSpacePlane plane = new UserSpacePlane(name, loop, machine, start, names, relays);
     PortMap ports = machine.ports();
     if (ports != null) {
       ports.onChange(() -> loop.execute(plane::portsChanged));
@@ -203,7 +223,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     long revision = view.revision();
     if (balancer == null) {
       try {
-        balancer = Balancer.builder(name).build();
+        balancer = Balancer.builder(name).relays(relays).build();
       } catch (RuntimeException | LinkageError failure) {
         inForce(revision, plan.allClosed("the balancer cannot start: " + failure));
         return;

@@ -2,6 +2,7 @@ package io.swarm4j.network.lb;
 
 import io.swarm4j.model.Check;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.network.internal.LoopThreads;
 import java.time.Duration;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A layer-4 balancer in user space: it listens on the addresses of its configuration and relays
@@ -42,6 +44,7 @@ public final class Balancer implements AutoCloseable {
             .mapToObj(
                 i -> new ProxyLoop(threads, builder.transport, counters, builder.connectTimeout))
             .toList();
+    loops.forEach(loop -> loop.relayThrough(builder.relays));
     control = loops.get(0);
     reconciler = new BalancerReconciler(loops);
   }
@@ -230,6 +233,7 @@ public final class Balancer implements AutoCloseable {
     private int threads = 1;
     private Transport transport = Transport.best();
     private Duration connectTimeout = Duration.ofSeconds(2);
+    private @Nullable BackendRelays relays;
 
     private Builder(String name) {
       Check.of("Balancer").that(!name.isBlank(), "name", name, "the name of its node").orThrow();
@@ -257,6 +261,12 @@ public final class Balancer implements AutoCloseable {
           .that(connectTimeout.toMillis() >= 1, "connectTimeout", connectTimeout, "at least 1 ms")
           .orThrow();
       this.connectTimeout = connectTimeout;
+      return this;
+    }
+
+    /** For this library: the relays of injected faults; null to call backends directly. */
+    public Builder relays(@Nullable BackendRelays relays) {
+      this.relays = relays;
       return this;
     }
 

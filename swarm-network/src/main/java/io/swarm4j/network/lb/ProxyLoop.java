@@ -3,6 +3,7 @@ package io.swarm4j.network.lb;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.swarm4j.network.internal.BackendRelays;
 import java.io.Closeable;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -47,6 +48,7 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   private List<Closeable> closing = new ArrayList<>();
   private List<Closeable> closingNow = new ArrayList<>();
   private @Nullable ByteBuf scratch;
+  private volatile @Nullable BackendRelays relays;
   private long kept;
   private int looks;
   private boolean ending;
@@ -62,6 +64,15 @@ final class ProxyLoop extends SingleThreadIoEventLoop {
   /** Where its sockets come from. */
   Transport transport() {
     return transport;
+  }
+
+  void relayThrough(@Nullable BackendRelays newRelays) {
+    relays = newRelays;
+  }
+
+  /** The relays of injected faults; null if backends are called directly. */
+  @Nullable BackendRelays relays() {
+    return relays;
   }
 
   Counters counters() {

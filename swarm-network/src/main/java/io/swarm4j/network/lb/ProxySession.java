@@ -2,6 +2,7 @@ package io.swarm4j.network.lb;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.swarm4j.network.internal.BackendRelays;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -159,7 +160,7 @@ final class ProxySession {
       next.state().opened();
       boolean connected;
       try {
-        connected = dial(next.backend().address());
+        connected = dial(addressOf(next.backend()));
       } catch (IOException | RuntimeException e) {
         giveUp(next, e);
         continue;
@@ -169,6 +170,16 @@ final class ProxySession {
       }
       return;
     }
+  }
+
+  private InetSocketAddress addressOf(Backend chosen) throws IOException {
+    BackendRelays relays = loop.relays();
+    StreamSocket from = client.socket();
+    return relays == null
+        ? chosen.address()
+        : relays.connect(
+            new BackendRelays.Choice(
+                from.remoteAddress(), from.localAddress(), chosen.id(), chosen.address()));
   }
 
   /** Starts to connect; true if the connection stands already. */

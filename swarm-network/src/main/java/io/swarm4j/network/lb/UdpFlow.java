@@ -1,5 +1,6 @@
 package io.swarm4j.network.lb;
 
+import io.swarm4j.network.internal.BackendRelays;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -33,7 +34,15 @@ final class UdpFlow implements Watcher {
 
   static UdpFlow open(ProxyLoop loop, UdpListener listener, InetSocketAddress client, Target target)
       throws IOException {
-    PacketSocket socket = loop.transport().connectPacket(target.backend().address());
+    Backend backend = target.backend();
+    BackendRelays relays = loop.relays();
+    InetSocketAddress address =
+        relays == null
+            ? backend.address()
+            : relays.datagrams(
+                new BackendRelays.Choice(
+                    client, listener.describe().actual(), backend.id(), backend.address()));
+    PacketSocket socket = loop.transport().connectPacket(address);
     UdpFlow flow = new UdpFlow(loop, listener, client, target, socket);
     try {
       flow.watch.begin(loop, Watch.READ);

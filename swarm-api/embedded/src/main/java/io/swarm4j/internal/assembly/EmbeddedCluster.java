@@ -1,17 +1,15 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.Faults;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
-import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
-import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
-import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
@@ -23,6 +21,8 @@ import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.internal.faults.FaultInjection;
+import io.swarm4j.internal.faults.NodePower;
 import io.swarm4j.internal.network.EmbeddedNetwork;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
@@ -39,8 +39,10 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.network.dataplane.LoopbackLease;
+import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Actor;
+import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
@@ -55,11 +57,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,9 +88,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   private final EngineOptions options;
   private final Closeables resources = new Closeables();
-  private final List<ManagerAssembly> members = new ArrayList<>();
+  private final @Nullable FaultInjection faults;
+  private final Members members;
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
   private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
+
+  /** Nodes that are halted or have lost their agent, by host name. */
+  private final Map<String, LocalNode> stopped = new ConcurrentHashMap<>();
 
   private final Loop agentLoop;
   private final EmbeddedNetwork network;
@@ -97,8 +103,14 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private volatile boolean closed;
 
   private EmbeddedCluster(EngineOptions options) {
-
     this.options = options;
+    this.faults =
+        options.faults()
+            ? resources.own(
+                new FaultInjection(
+                    options.name(), options.time(), options.managers(), this::view, new Power()))
+            : null;
+    this.members = new Members(options.managers(), faults);
     this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
     Loop watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
     this.network = new EmbeddedNetwork(options, watchLoop, this::view);
@@ -129,7 +141,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   private void open() {
-    List<? extends Log> logs = ManagerLogs.of(options);
+    List<? extends Log> logs = ManagerLogs.of(options, faults);
     boolean onLoopback =
         options.network()
             && options.block() == null
@@ -149,8 +161,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               thread, options.time(), logs.get(i), network, options.placement(), first));
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
-    members.forEach(member -> member.onLeading(() -> led.complete(null)));
-    members.forEach(member -> member.manager().open());
+    members.open(() -> led.complete(null));
     host.waiting().join(led, options.startTimeout());
     AddressPlan addresses;
     if (options.network() && options.block() != null) {
@@ -173,7 +184,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               Cluster fresh = new Cluster(ids().cluster(), Meta.NEW, options.cluster());
               return addresses.bootstrap(tx, ids(), ClusterApi.locked(fresh, false));
             }));
-    resources.own(network).start(addresses, members.get(0).manager().store());
+    BackendRelays relays =
+        faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
+    resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
     for (NodeOptions node : options.nodes()) {
       host.join(startNode(node));
     }
@@ -221,19 +234,32 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return host.submit(tx -> identity(tx, node, address))
         .thenApply(
             id -> {
-              Runtime runtime = newRuntime(node);
-              Agent agent =
-                  new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
-                      .agent(agentLoop, options.time().newChance(), this::connect, network.names());
-              LocalNode local = new LocalNode(node, address, runtime, agent);
-              localNodes.put(id, local);
-              endSilence(id);
-              if (plane != null) {
-                plane.begin(id, this::view, members.get(0).manager().store().feed());
-              }
-              local.agent.start();
+              launch(id, node, address, plane);
               return id;
             });
+  }
+
+  private void launch(NodeId id, NodeOptions node, String address, @Nullable NodeNetwork plane) {
+    Runtime own = newRuntime(node);
+    Runtime runtime = faults == null ? own : faults.observe(node.name(), own);
+    LocalNode local = withAgent(id, node, address, runtime);
+    endSilence(id);
+    if (plane != null) {
+      plane.begin(id, this::view, members.followedFeed());
+    }
+    local.agent.start();
+  }
+
+  /** Gives a node a new agent, which has not started yet. */
+  private LocalNode withAgent(NodeId id, NodeOptions node, String address, Runtime runtime) {
+    NameResolver names = faults == null ? network.names() : faults.names(network.names());
+    Agent agent =
+        new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
+            .agent(agentLoop, options.time().newChance(), members.seenFrom(node.name()), names);
+    LocalNode local = new LocalNode(id, node, address, runtime, agent);
+    localNodes.put(id, local);
+    stopped.remove(node.name());
+    return local;
   }
 
   private Runtime newRuntime(NodeOptions node) {
@@ -243,10 +269,6 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     return NodeRuntimes.of(factory, options.addedRuntimes())
         .create(node, options.time(), agentLoop);
-  }
-
-  private Managers.Link connect(Consumer<ToNode> receiver, Runnable onClose) {
-    return new LocalManagers(manager().dispatcher()).connect(receiver, onClose);
   }
 
   private void endSilence(NodeId id) {
@@ -322,7 +344,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (closed) {
       return CompletableFuture.failedFuture(new UnavailableException(Host.CLOSED));
     }
-    if (!isBetweenLeaders()) {
+    if (!members.isBetweenLeaders()) {
       return manager().control().submit(request);
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
@@ -332,18 +354,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   private void awaitLeader(CompletableFuture<@Nullable Void> led, Instant deadline) {
-    if (!isBetweenLeaders() || options.time().now().isAfter(deadline)) {
+    if (!members.isBetweenLeaders() || options.time().now().isAfter(deadline)) {
       led.complete(null);
     } else {
       agentLoop.schedule(LOOK, () -> awaitLeader(led, deadline));
     }
-  }
-
-  /** Whether no manager leads, and one of several may soon. */
-  private boolean isBetweenLeaders() {
-    return members.size() > 1
-        && members.stream().noneMatch(member -> member.manager().isLeading())
-        && members.stream().anyMatch(member -> member.manager().store().failure().isEmpty());
   }
 
   @Override
@@ -353,12 +368,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   @Override
   public Manager manager() {
-    for (ManagerAssembly member : members) {
-      if (member.manager().isLeading()) {
-        return member.manager();
-      }
-    }
-    return members.get(0).manager(); // refuses by itself, with the reason, if no manager leads
+    return members.leader();
   }
 
   /** Some node may do, and then it is a matter of placement. */
@@ -374,16 +384,19 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         : byNode.stream().findFirst().orElse(List.of());
   }
 
-  /** The leader's state; between two leaders the newest, which has all that was confirmed. */
   @Override
   public View known() {
-    if (!isBetweenLeaders()) {
-      return members.isEmpty() ? View.EMPTY : manager().store().view();
-    }
-    return members.stream()
-        .map(member -> member.manager().store().view())
-        .max(Comparator.comparingLong(View::revision))
-        .orElse(View.EMPTY);
+    return members.known();
+  }
+
+  @Override
+  public ChangeFeed feed() {
+    return members.feed();
+  }
+
+  @Override
+  public Optional<Faults> faults() {
+    return Optional.ofNullable(faults).map(FaultInjection::api);
   }
 
   @Override
@@ -408,6 +421,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (node == null) {
       return false;
     }
+    stopped.put(node.options.name(), node);
     HaltedNode halted = new HaltedNode(id, node.runtime.silence());
     haltedNodes.put(id, halted);
     CompletableFuture<Boolean> portsFree = network.setHalted(id, true).toCompletableFuture();
@@ -447,7 +461,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     closed = true;
     host.watches().close();
-    Closeables.quietly(new MemberGroup(options, members));
+    if (faults != null) {
+      Closeables.quietly(faults::prepareToClose);
+    }
+    Closeables.quietly(new MemberGroup(options, members.all()));
     CompletableFuture<?>[] ends =
         localNodes.values().stream()
             .map(node -> node.agent.retire(limit).toCompletableFuture())
@@ -460,5 +477,39 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     resources.close();
   }
 
-  private record LocalNode(NodeOptions options, String address, Runtime runtime, Agent agent) {}
+  private record LocalNode(
+      NodeId id, NodeOptions options, String address, Runtime runtime, Agent agent) {}
+
+  private final class Power implements NodePower {
+    private Optional<LocalNode> on(String name) {
+      return localNodes.values().stream()
+          .filter(node -> node.options.name().equals(name))
+          .findAny();
+    }
+
+    @Override
+    public boolean powerOff(String name) {
+      return on(name).map(node -> haltNode(node.id)).orElse(false);
+    }
+
+    @Override
+    public boolean killAgent(String name) {
+      LocalNode node = on(name).orElse(null);
+      if (node == null || stopped.putIfAbsent(name, node) != null) {
+        return false;
+      }
+      Objects.requireNonNull(faults).killAgent(node.runtime, node.agent::halt);
+      return true;
+    }
+
+    @Override
+    public void powerOn(String name) {
+      LocalNode node = stopped.get(name);
+      if (node != null && localNodes.containsKey(node.id)) {
+        withAgent(node.id, node.options, node.address, node.runtime).agent.start();
+      } else if (node != null) {
+        launch(node.id, node.options, node.address, network.add(node.options));
+      }
+    }
+  }
 }

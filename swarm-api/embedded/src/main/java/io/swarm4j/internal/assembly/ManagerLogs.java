@@ -1,8 +1,7 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.NodeOptions;
 import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.MemoryLog;
@@ -27,8 +26,8 @@ final class ManagerLogs {
 
   private ManagerLogs() {}
 
-  static List<? extends Log> of(EngineOptions options) {
-    return of(options, options.dataDirectory() == null ? null : replication());
+  static List<? extends Log> of(EngineOptions options, @Nullable FaultInjection faults) {
+    return of(options, options.dataDirectory() == null ? null : replication(), faults);
   }
 
   private static @Nullable ReplicatedLogs replication() {
@@ -42,15 +41,14 @@ final class ManagerLogs {
    * @param replication what makes logs for several managers; null where the artifact is missing, or
    *     where nothing is kept
    */
-  static List<? extends Log> of(EngineOptions options, @Nullable ReplicatedLogs replication) {
-    List<String> managers =
-        options.nodes().stream()
-            .filter(node -> node.role() == NodeRole.MANAGER)
-            .map(NodeOptions::name)
-            .toList();
+  static List<? extends Log> of(
+      EngineOptions options,
+      @Nullable ReplicatedLogs replication,
+      @Nullable FaultInjection faults) {
+    List<String> managers = options.managers();
     Path directory = options.dataDirectory();
     if (directory == null) {
-      return MemoryLog.group(managers.size());
+      return faults == null ? MemoryLog.group(managers.size()) : faults.logsInMemory();
     }
     boolean replicated =
         replication != null
@@ -60,7 +58,8 @@ final class ManagerLogs {
       DataDirectories.requireEmpty(directory, "log of a swarm", ManagerLogs::precedesALog);
     }
     if (managers.size() == 1 && !replicated) {
-      return List.of(new DurableLog(directory, OpenOptions.defaults(), null, options.time()));
+      Log log = new DurableLog(directory, OpenOptions.defaults(), null, options.time());
+      return List.of(faults == null ? log : faults.soleLog(log));
     }
     if (replication == null) {
       throw new SwarmException(
@@ -76,7 +75,9 @@ final class ManagerLogs {
       }
       DurableLog.move(directory, directory.resolve("single" + SUPERSEDED));
     }
-    return replication.of(directory, managers, options.time());
+    return faults == null
+        ? replication.of(directory, managers, options.time())
+        : replication.of(directory, managers, options.time(), faults::carries);
   }
 
   /**

@@ -18,8 +18,9 @@ import io.swarm4j.network.dataplane.ServedNames;
 import io.swarm4j.network.dataplane.SharedNames;
 import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.internal.BackendRelays;
+import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.State;
-import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
@@ -81,12 +82,17 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return allocation(options);
   }
 
-  /** Uses some addresses, and carries their traffic if they are this process's own. */
-  public void start(AddressPlan plan, Store store) {
+  /**
+   * Uses some addresses, and carries their traffic if they are this process's own.
+   *
+   * @param relays of injected faults; null if the swarm has none
+   */
+  public void start(
+      AddressPlan plan, Supplier<View> states, ChangeFeed feed, @Nullable BackendRelays relays) {
     addresses = plan;
     if (plan.isLeased()) {
       surroundings = surroundings.withCarried(plan.overlays());
-      plane.start(store::view, store.feed(), this::isHeld, plan.ports(), discovery);
+      plane.start(states, feed, this::isHeld, plan.ports(), discovery, relays);
     }
   }
 

@@ -9,6 +9,7 @@ import io.swarm4j.network.dataplane.MachineAddresses;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.dns.Discovery;
+import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Time;
@@ -51,7 +52,7 @@ public final class MachinePlane implements AutoCloseable {
 
   /** Starts the plane on the leased addresses. */
   public void start(Supplier<View> views, ChangeFeed feed) {
-    start(views, feed, leased::holds, null, new Discovery(views, leased::holds));
+    start(views, feed, leased::holds, null, new Discovery(views, leased::holds), null);
   }
 
   /** Starts the plane on addresses that the caller holds; see {@link MachineAddresses}. */
@@ -60,9 +61,10 @@ public final class MachinePlane implements AutoCloseable {
       ChangeFeed feed,
       Predicate<Ip> held,
       @Nullable PortMap ports,
-      Discovery discovery) {
+      Discovery discovery,
+      @Nullable BackendRelays relays) {
     MachineAddresses machine = new MachineAddresses(localhost, held, ports, neighbours);
-    plane = UserSpacePlane.following(views, feed, name, time, machine, discovery);
+    plane = UserSpacePlane.following(views, feed, name, time, machine, discovery, relays);
   }
 
   /** The plane; null before the start. */

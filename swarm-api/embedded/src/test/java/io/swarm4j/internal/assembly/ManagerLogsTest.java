@@ -31,14 +31,14 @@ class ManagerLogsTest {
 
   @Test
   void withoutTheArtifactThatReplicatesOneManagerKeepsItsState() {
-    try (Log log = ManagerLogs.of(managers(1), null).get(0)) {
+    try (Log log = ManagerLogs.of(managers(1), null, null).get(0)) {
       assertThat(log).isInstanceOf(DurableLog.class);
     }
   }
 
   @Test
   void withoutTheArtifactThatReplicatesSeveralManagersAreRefused() {
-    assertThatThrownBy(() -> ManagerLogs.of(managers(3), null))
+    assertThatThrownBy(() -> ManagerLogs.of(managers(3), null, null))
         .isInstanceOf(SwarmException.class)
         .hasMessageContaining("io.swarm4j:swarm-raft");
   }
@@ -46,7 +46,7 @@ class ManagerLogsTest {
   @Test
   void withoutTheArtifactThatReplicatesAReplicatedLogIsNotStartedAnew() throws IOException {
     Files.createDirectory(directory.resolve("manager-1"));
-    assertThatThrownBy(() -> ManagerLogs.of(managers(1), null))
+    assertThatThrownBy(() -> ManagerLogs.of(managers(1), null, null))
         .hasMessageContaining("io.swarm4j:swarm-raft");
   }
 }

@@ -1,0 +1,411 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.Faults;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.internal.faults.Rule.Effect;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns faults into rules, signals and stopped nodes, one call at a time. */
+final class FaultsApi implements Faults {
+  private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
+  private static final Duration LONGEST_LATENCY = Duration.ofHours(1);
+
+  private final Waiting waiting;
+  private final Supplier<View> views;
+  private final Rules rules;
+  private final LocalTasks tasks;
+  private final NodePower power;
+  private final Coverage coverage;
+  private final TaskSignals signals;
+  private final List<InForce> inForce = new CopyOnWriteArrayList<>();
+  private final List<Event> timeline = new CopyOnWriteArrayList<>();
+  private boolean closed;
+
+  FaultsApi(
+      Waiting waiting,
+      Supplier<View> views,
+      Rules rules,
+      LocalTasks tasks,
+      NodePower power,
+      BooleanSupplier hasRelays) {
+    this.waiting = waiting;
+    this.views = views;
+    this.rules = rules;
+    this.tasks = tasks;
+    this.power = power;
+    this.coverage = new Coverage(views, tasks, hasRelays);
+    this.signals = new TaskSignals(waiting);
+    tasks.onEnd(task -> inForce.forEach(fault -> fault.noteIfMissed(task)));
+  }
+
+  private Side side(String name) {
+    Check.of("Faults").present(name, "name").orThrow();
+    return Side.named(views.get(), name);
+  }
+
+  private Side side(String name, Side.Kind kind, String accepted) {
+    Side side = side(name);
+    Check.of("Faults").that(side.kind() == kind, "name", name, accepted).orThrow();
+    return side;
+  }
+
+  @Override
+  public Active partition(List<String> some, List<String> others) {
+    List<Side> one = some.stream().map(this::side).toList();
+    List<Side> other = others.stream().map(this::side).toList();
+    Check.of("Faults.partition")
+        .that(!one.isEmpty(), "some", some, "at least one name")
+        .that(!other.isEmpty(), "others", others, "at least one name")
+        .that(Collections.disjoint(one, other), "others", others, "no name of the first group")
+        .orThrow();
+    return onNetwork(
+        "partition of " + one + " from " + other,
+        bothWays(anyOf(one), anyOf(other), Effect.SILENCE, 0));
+  }
+
+  private static Predicate<Peer> anyOf(List<Side> sides) {
+    return peer -> sides.stream().anyMatch(side -> side.test(peer));
+  }
+
+  private static BiPredicate<Peer, Peer> direction(Predicate<Peer> from, Predicate<Peer> to) {
+    return (source, target) ->
+        from.test(source) && to.test(target) && (source.isTask() || !source.equals(target));
+  }
+
+  /** A rule for each direction, of which only one applies to peers that are on both sides. */
+  private static List<Rule> bothWays(
+      Predicate<Peer> one, Predicate<Peer> other, Effect effect, long amount) {
+    BiPredicate<Peer, Peer> there = direction(one, other);
+    return List.of(
+        new Rule(there, effect, amount),
+        new Rule(direction(other, one).and(there.negate()), effect, amount));
+  }
+
+  @Override
+  public Active isolation(String name) {
+    Side side = side(name);
+    return onNetwork("isolation of " + side, bothWays(side, side.negate(), Effect.SILENCE, 0));
+  }
+
+  @Override
+  public Active cut(String from, String to) {
+    Side source = side(from);
+    Side target = side(to);
+    return oneWay("cut from " + source + " to " + target, source, target);
+  }
+
+  @Override
+  public Active muteness(String name) {
+    Side side = side(name);
+    return oneWay("muteness of " + side, side, side.negate());
+  }
+
+  @Override
+  public Active deafness(String name) {
+    Side side = side(name);
+    return oneWay("deafness of " + side, side.negate(), side);
+  }
+
+  private Active oneWay(String text, Predicate<Peer> from, Predicate<Peer> to) {
+    return onNetwork(text, List.of(Rule.silence(direction(from, to))));
+  }
+
+  @Override
+  public Link between(String one, String other) {
+    return new Between(side(one), side(other));
+  }
+
+  private synchronized Active onNetwork(String text, List<Rule> added) {
+    requireOpen();
+    coverage
+        .gap(added)
+        .ifPresent(
+            why -> {
+              throw new ConflictException(text + " is refused, because it " + why);
+            });
+    InForce fault = new InForce(text, added, Target.NETWORK, null, () -> {});
+    rules.add(added);
+    return fault.begun();
+  }
+
+  @Override
+  public synchronized Active freeze(String name) {
+    requireOpen();
+    Side side = side(name);
+    String text = "freeze of " + side;
+    List<LocalTask> frozen = started(side, text);
+    signals.freeze(text, frozen);
+    List<Rule> added = new ArrayList<>();
+    if (side.kind() == Side.Kind.NODE) {
+      added.add(withoutAgent(side));
+      added.addAll(bothWays(side, side.negate(), Effect.SILENCE, 0));
+    }
+    rules.add(added);
+    return new InForce(text, added, Target.PROCESSES, null, () -> signals.thaw(frozen)).begun();
+  }
+
+  /** The tasks of a side that have started; a node may have none. */
+  private List<LocalTask> started(Side side, String fault) {
+    View view = views.get();
+    List<LocalTask> found = new ArrayList<>();
+    for (LocalTask task : tasks.live()) {
+      Task known = view.task(task.id());
+      if (side.test(task.peer()) && known != null && known.status().container() != null) {
+        found.add(task);
+      }
+    }
+    if (found.isEmpty() && side.kind() != Side.Kind.NODE) {
+      throw new ConflictException(
+          fault + " is refused, because no task of it runs; await the service first");
+    }
+    return found;
+  }
+
+  /** Silences a node's agent and manager. Its balancer is part of the data plane, and continues. */
+  private static Rule withoutAgent(Side node) {
+    return Rule.silence(
+        (from, to) -> !from.isTask() && !to.isTask() && (node.test(from) || node.test(to)));
+  }
+
+  @Override
+  public synchronized Active kill(String name) {
+    requireOpen();
+    Side side = side(name);
+    String text = "kill of " + side;
+    if (side.kind() == Side.Kind.NODE) {
+      return stopNode(text, side, withoutAgent(side), power::killAgent);
+    }
+    signals.kill(text, started(side, text));
+    note(text);
+    return () -> {};
+  }
+
+  @Override
+  public synchronized Active powerOff(String node) {
+    requireOpen();
+    Side side = side(node, Side.Kind.NODE, "a node; for tasks there is kill");
+    Rule dark = Rule.silence((from, to) -> side.test(from) || side.test(to));
+    return stopNode("power-off of " + side, side, dark, power::powerOff);
+  }
+
+  /** The silence comes first, so that no peer learns of the end. */
+  private Active stopNode(String text, Side node, Rule silence, Predicate<String> stop) {
+    List<Rule> added = List.of(silence);
+    rules.add(added);
+    boolean stopped = false;
+    try {
+      stopped = stop.test(node.name());
+    } finally {
+      if (!stopped) {
+        rules.remove(added);
+      }
+    }
+    if (!stopped) {
+      throw new ConflictException(
+          text + " is refused, because that node does not run; powerOn starts it");
+    }
+    return new InForce(text, added, Target.PROCESSES, node, () -> {}).begun();
+  }
+
+  @Override
+  public synchronized void powerOn(String node) {
+    requireOpen();
+    Side side = side(node, Side.Kind.NODE, "a node");
+    List<InForce> stops = inForce.stream().filter(fault -> side.equals(fault.stopped)).toList();
+    stops.forEach(InForce::close);
+    power.powerOn(side.name());
+  }
+
+  @Override
+  public synchronized Active leaderLoss() {
+    return views.get().nodes().stream()
+        .filter(node -> node.manager() != null && node.manager().leader())
+        .map(Node::hostname)
+        .filter(leader -> rules.talk(leader, leader))
+        .findFirst()
+        .map(leader -> powerOff("node:" + leader))
+        .orElseThrow(() -> new UnavailableException("no manager leads the swarm at the moment"));
+  }
+
+  @Override
+  public void serverOnly(String service) {
+    coverage.serverOnly(side(service, Side.Kind.SERVICE, "a service").name());
+  }
+
+  @Override
+  public synchronized void heal() {
+    List<InForce> faults = new ArrayList<>(inForce);
+    Collections.reverse(faults);
+    RuntimeException first = null;
+    for (InForce fault : faults) {
+      try {
+        fault.close();
+      } catch (RuntimeException failure) {
+        first = first == null ? failure : first;
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  @Override
+  public List<Event> timeline() {
+    return List.copyOf(timeline);
+  }
+
+  private void note(String text) {
+    LOG.info("fault: {}", text);
+    timeline.add(new Event(waiting.time().now(), text));
+  }
+
+  private void requireOpen() {
+    if (closed) {
+      throw new UnavailableException(Host.CLOSED);
+    }
+  }
+
+  /** Ends the faults that would delay the end of tasks; nodes that are off stay off. */
+  synchronized void close() {
+    closed = true;
+    for (InForce fault : inForce) {
+      if (fault.stopped == null) {
+        rules.remove(fault.added);
+        fault.undo.run();
+      }
+    }
+    inForce.clear();
+  }
+
+  private enum Target {
+    NETWORK,
+    PROCESSES
+  }
+
+  private final class InForce implements Active {
+    private final String text;
+    private final List<Rule> added;
+    private final Target target;
+    private final @Nullable Side stopped;
+    private final Runnable undo;
+    private volatile @Nullable String missed;
+
+    /**
+     * A fault whose rules are in force.
+     *
+     * @param stopped the node that starts again at its end
+     */
+    InForce(String text, List<Rule> added, Target target, @Nullable Side stopped, Runnable undo) {
+      this.text = text;
+      this.added = added;
+      this.target = target;
+      this.stopped = stopped;
+      this.undo = undo;
+    }
+
+    InForce begun() {
+      inForce.add(this);
+      note("begins: " + text);
+      return this;
+    }
+
+    void noteIfMissed(LocalTask task) {
+      if (target == Target.NETWORK) {
+        coverage.gap(added, task).ifPresent(why -> missed = why);
+      }
+    }
+
+    @Override
+    public void close() {
+      synchronized (FaultsApi.this) {
+        if (!inForce.remove(this)) {
+          return;
+        }
+        tasks.live().forEach(this::noteIfMissed);
+        rules.remove(added);
+        undo.run();
+        note("ends: " + text);
+        if (stopped != null && inForce.stream().noneMatch(other -> stopped.equals(other.stopped))) {
+          power.powerOn(stopped.name());
+        }
+      }
+      if (missed != null) {
+        throw new ConflictException(text + " has ended, but was incomplete: it " + missed);
+      }
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
+  }
+
+  private final class Between implements Link {
+    private final Side one;
+    private final Side other;
+
+    Between(Side one, Side other) {
+      this.one = one;
+      this.other = other;
+    }
+
+    private Active inject(String what, Effect effect, long amount) {
+      return onNetwork(
+          what + " between " + one + " and " + other, bothWays(one, other, effect, amount));
+    }
+
+    @Override
+    public Active partition() {
+      return inject("partition", Effect.SILENCE, 0);
+    }
+
+    @Override
+    public Active latency(Duration oneWay) {
+      Check.of("Faults.latency").present(oneWay, "oneWay").orThrow();
+      Check.of("Faults.latency")
+          .that(
+              !oneWay.isNegative() && oneWay.compareTo(LONGEST_LATENCY) <= 0,
+              "oneWay",
+              oneWay,
+              "zero to one hour")
+          .orThrow();
+      return inject("latency of " + oneWay.toMillis() + " ms", Effect.LATENCY, oneWay.toNanos());
+    }
+
+    @Override
+    public Active bandwidth(long bytesPerSecond) {
+      Check.of("Faults.bandwidth")
+          .that(
+              bytesPerSecond > 0,
+              "bytesPerSecond",
+              bytesPerSecond,
+              "1 or more; for no traffic at all there is partition")
+          .orThrow();
+      return inject("bandwidth of " + bytesPerSecond + " B/s", Effect.BANDWIDTH, bytesPerSecond);
+    }
+
+    @Override
+    public Active reset() {
+      return inject("reset", Effect.RESET, 0);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.TaskAddresses;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tasks that the nodes have, whatever the managers know of them, and whether faults reach their
+ * traffic. Thread-safe.
+ */
+final class LocalTasks {
+  private final Map<TaskId, LocalTask> live = new ConcurrentHashMap<>();
+
+  /** The last holder of each address: peers still call a task that was lost with its node. */
+  private final Map<Ip, LocalTask> byAddress = new ConcurrentHashMap<>();
+
+  private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
+  private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
+  private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
+  private final List<Consumer<LocalTask>> onEnd = new CopyOnWriteArrayList<>();
+
+  record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
+
+  void add(String node, TaskContext context, Container container) {
+    Peer peer = new Peer(node, context.service().name(), context.name());
+    LocalTask task =
+        new LocalTask(context.task().id(), peer, TaskAddresses.assigned(context), container);
+    live.put(task.id(), task);
+    task.addresses().forEach(address -> byAddress.put(address, task));
+    var unused = container.exit().whenComplete((exit, failure) -> ended(task));
+  }
+
+  private void ended(LocalTask task) {
+    onEnd.forEach(listener -> listener.accept(task));
+    if (live.remove(task.id(), task)) {
+      List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
+    }
+  }
+
+  /** Tells {@code listener} of each task that has ended, before the task is forgotten. */
+  void onEnd(Consumer<LocalTask> listener) {
+    onEnd.add(listener);
+  }
+
+  @Nullable LocalTask get(TaskId id) {
+    return live.get(id);
+  }
+
+  @Nullable LocalTask at(Ip address) {
+    return byAddress.get(address);
+  }
+
+  /** Those that have not ended, by name. */
+  List<LocalTask> live() {
+    return live.values().stream().sorted(Comparator.comparing(task -> task.peer().slot())).toList();
+  }
+
+  void covered(TaskId id) {
+    covered.add(id);
+  }
+
+  void relayed(TaskId id) {
+    relayed.add(id);
+  }
+
+  void resolved(TaskId id) {
+    resolving.add(id);
+  }
+
+  /** Why the connections that a task opens pass no relay, with the remedy; null if they do. */
+  @Nullable String bypass(LocalTask task) {
+    String serverOnly =
+        "if it opens no connections, say so with serverOnly(\"" + task.peer().service() + "\")";
+    if (!covered.contains(task.id())) {
+      return "it is a native program or a container, whose connections pass no relay; "
+          + serverOnly;
+    }
+    return resolving.contains(task.id()) && !relayed.contains(task.id())
+        ? "it looks addresses up with resolve(), and so passes no relay; use connect() or reach()"
+            + " of its JvmTask or, "
+            + serverOnly
+        : null;
+  }
+}

@@ -1,0 +1,14 @@
+package io.swarm4j.internal.faults;
+
+/** Stops and starts the nodes of a swarm, by host name, without asking a manager. */
+public interface NodePower {
+
+  /** Ends a node's agent and tasks; returns whether it was on. */
+  boolean powerOff(String node);
+
+  /** Ends a node's agent; returns whether it ran. */
+  boolean killAgent(String node);
+
+  /** Starts what has been ended of a node, with its former identity and address. */
+  void powerOn(String node);
+}

@@ -1,0 +1,103 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.Volumes;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.TaskId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A runtime whose tasks faults can find, and which can outlive its agent. Thread-safe. */
+final class ObservedRuntime implements Runtime {
+  private final String node;
+  private final Runtime runtime;
+  private final LocalTasks tasks;
+  private final Map<TaskId, Container> containers = new ConcurrentHashMap<>();
+  private volatile boolean staysOpen;
+  private volatile boolean orphaned;
+
+  ObservedRuntime(String node, Runtime runtime, LocalTasks tasks) {
+    this.node = node;
+    this.runtime = runtime;
+    this.tasks = tasks;
+  }
+
+  /** Ends the agent by {@code halt}, and keeps the tasks for the next agent. */
+  void outlive(Runnable halt) {
+    staysOpen = true;
+    orphaned = true;
+    try {
+      halt.run();
+    } finally {
+      staysOpen = false;
+    }
+  }
+
+  @Override
+  public Container create(TaskContext task) {
+    Container container = runtime.create(task);
+    containers.put(container.task(), container);
+    var unused =
+        container
+            .exit()
+            .whenComplete(
+                (exit, failure) -> {
+                  if (!orphaned) { // else the next agent has to report how it ended
+                    containers.remove(container.task(), container);
+                  }
+                });
+    tasks.add(node, task, container);
+    return container;
+  }
+
+  @Override
+  public CompletionStage<List<Container>> recover() {
+    if (!orphaned) {
+      return runtime.recover();
+    }
+    List<Container> left = List.copyOf(containers.values());
+    orphaned = false;
+    containers.keySet().removeIf(id -> tasks.get(id) == null);
+    return CompletableFuture.completedFuture(left);
+  }
+
+  @Override
+  public void close() {
+    if (!staysOpen) {
+      runtime.close();
+    }
+  }
+
+  @Override
+  public NodeDescription describe() {
+    return runtime.describe();
+  }
+
+  @Override
+  public Optional<String> outage() {
+    return runtime.outage();
+  }
+
+  @Override
+  public List<Fault> unanswerable(ContainerSpec spec) {
+    return runtime.unanswerable(spec);
+  }
+
+  @Override
+  public Volumes volumes() {
+    return runtime.volumes();
+  }
+
+  @Override
+  public Map<TaskId, AutoCloseable> silence() {
+    return runtime.silence();
+  }
+}

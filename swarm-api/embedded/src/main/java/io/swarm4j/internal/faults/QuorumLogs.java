@@ -1,0 +1,225 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.ReplicatedLog;
+import io.swarm4j.store.State;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The logs of managers that keep nothing on disk, as a model of consensus that obeys the rules.
+ *
+ * <p>An entry commits after a round trip to a majority. A manager that the leader cannot reach
+ * falls behind, and catches up later. A leader without a majority is deposed after the election
+ * timeout, and the first manager that has one succeeds it. Thread-safe.
+ */
+final class QuorumLogs {
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
+
+  private final Rules rules;
+  private final Loop loop;
+  private final List<String> names;
+  private final List<MemberLog> members = new ArrayList<>();
+  private final ArrayDeque<Proposal> proposals = new ArrayDeque<>();
+  private final Log sizes = MemoryLog.single();
+  private @Nullable MemberLog leader;
+  private @Nullable Timer election;
+  private Timer commit = Timer.NONE;
+  private long term;
+
+  private record Proposal(LogEntry entry, Instant made, CompletableFuture<Void> done) {}
+
+  private record Standing(String id, boolean leader, boolean reachable)
+      implements ReplicatedLog.Member {}
+
+  private QuorumLogs(Rules rules, Loop loop, List<String> names) {
+    this.rules = rules;
+    this.loop = loop;
+    this.names = List.copyOf(names);
+    names.forEach(name -> members.add(new MemberLog(name)));
+  }
+
+  /** A log for each manager; the one that is opened first leads. */
+  static List<? extends Log> of(Rules rules, Loop loop, List<String> managers) {
+    QuorumLogs group = new QuorumLogs(rules, loop, managers);
+    rules.watch(group::advance);
+    return List.copyOf(group.members);
+  }
+
+  private boolean isLed() {
+    return leader != null && rules.hasQuorum(leader.name, names);
+  }
+
+  /** Does all that the rules allow now. */
+  private synchronized void advance() {
+    commit.cancel();
+    MemberLog leading = leader;
+    if (leading == null || !isLed()) {
+      if (election == null) {
+        election = loop.schedule(ELECTION_TIMEOUT, this::elect);
+      }
+      return;
+    }
+    if (election != null) {
+      election.cancel();
+      election = null;
+    }
+    catchUp(leading);
+    while (!proposals.isEmpty()) {
+      Duration wait =
+          roundTripToMajority(leading.name)
+              .minus(Duration.between(proposals.element().made(), loop.now()));
+      if (wait.compareTo(Duration.ZERO) > 0) {
+        commit = loop.schedule(wait, this::advance);
+        return;
+      }
+      Proposal next = proposals.remove();
+      append(leading, replica -> replica.committed(next.entry()));
+      next.done().complete(null);
+    }
+  }
+
+  private Duration roundTripToMajority(String from) {
+    List<Duration> times =
+        names.stream()
+            .filter(name -> rules.talk(from, name))
+            .map(name -> rules.roundTrip(from, name))
+            .sorted()
+            .toList();
+    return times.size() > names.size() / 2 ? times.get(names.size() / 2) : ELECTION_TIMEOUT;
+  }
+
+  private void append(MemberLog leading, Consumer<Log.Replica> news) {
+    members.forEach(member -> member.backlog.add(news));
+    catchUp(leading);
+  }
+
+  private void catchUp(MemberLog leading) {
+    for (MemberLog member : members) {
+      if (member == leading || rules.talk(leading.name, member.name)) {
+        member.catchUp();
+      }
+    }
+  }
+
+  private synchronized void elect() {
+    election = null;
+    if (isLed()) {
+      return;
+    }
+    depose();
+    members.stream()
+        .filter(member -> member.replica != null && rules.hasQuorum(member.name, names))
+        .findFirst()
+        .ifPresent(this::lead);
+  }
+
+  private void lead(MemberLog successor) {
+    long begun = ++term;
+    leader = successor;
+    append(successor, replica -> replica.termBegan(begun));
+    successor.tell(replica -> replica.leadershipGained(begun));
+  }
+
+  private void depose() {
+    MemberLog former = leader;
+    leader = null;
+    if (former != null) {
+      former.tell(Log.Replica::leadershipLost);
+    }
+    while (!proposals.isEmpty()) {
+      proposals
+          .remove()
+          .done()
+          .completeExceptionally(new UnavailableException("the leader has lost its majority"));
+    }
+  }
+
+  private final class MemberLog implements ReplicatedLog {
+    private final String name;
+
+    /** What is committed and has not reached this manager. */
+    private final ArrayDeque<Consumer<Replica>> backlog = new ArrayDeque<>();
+
+    private @Nullable Replica replica;
+
+    MemberLog(String name) {
+      this.name = name;
+    }
+
+    void tell(Consumer<Replica> news) {
+      if (replica != null) {
+        news.accept(replica);
+      }
+    }
+
+    void catchUp() {
+      while (replica != null && !backlog.isEmpty()) {
+        tell(backlog.remove());
+      }
+    }
+
+    @Override
+    public void open(Replica opened) {
+      synchronized (QuorumLogs.this) {
+        replica = opened;
+        opened.restore(View.EMPTY);
+        if (term == 0) {
+          lead(this);
+        }
+        advance();
+      }
+    }
+
+    @Override
+    public CompletionStage<Void> propose(LogEntry entry) {
+      synchronized (QuorumLogs.this) {
+        if (leader != this || entry.term() != term) {
+          return CompletableFuture.failedFuture(
+              new UnavailableException("this manager does not lead in term " + entry.term()));
+        }
+        Proposal proposal = new Proposal(entry, loop.now(), new CompletableFuture<>());
+        proposals.add(proposal);
+        advance();
+        return proposal.done();
+      }
+    }
+
+    @Override
+    public List<? extends Member> members() {
+      synchronized (QuorumLogs.this) {
+        return members.stream()
+            .map(other -> new Standing(other.name, other == leader, rules.talk(name, other.name)))
+            .toList();
+      }
+    }
+
+    @Override
+    public int fullEntrySize(State head) {
+      return sizes.fullEntrySize(head);
+    }
+
+    @Override
+    public void close() {
+      synchronized (QuorumLogs.this) {
+        if (leader == this) {
+          depose();
+        }
+        replica = null;
+      }
+    }
+  }
+}

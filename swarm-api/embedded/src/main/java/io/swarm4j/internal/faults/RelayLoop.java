@@ -1,0 +1,188 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectableChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The thread that moves the data of all relays of a swarm. {@link #submit}, {@link #execute} and
+ * {@link #close} are for any thread, all else for that one.
+ */
+final class RelayLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RelayLoop.class);
+  private static final int BUFFER_BYTES = 64 * 1024;
+  private static final long CLOSE_MILLIS = 5000;
+
+  private final Time time;
+  private final Selector selector;
+  private final Thread thread;
+  private final Queue<Job<?>> jobs = new ConcurrentLinkedQueue<>();
+  private final Set<Relay> relays = new LinkedHashSet<>();
+  private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+  private Instant alarm = Instant.MAX;
+  private volatile boolean closed;
+
+  /** Sockets that the loop serves. */
+  interface Relay {
+    /** Does all that is possible now, without blocking; may be called at any time. */
+    void advance() throws IOException;
+
+    /** Closes its sockets, and {@linkplain RelayLoop#remove leaves} the loop. Idempotent. */
+    void close();
+  }
+
+  /** Work for the loop, which completes the result then or later. */
+  interface Work<T> {
+    void run(CompletableFuture<T> result) throws IOException;
+  }
+
+  private record Job<T>(Work<T> work, CompletableFuture<T> result) {
+    void run() {
+      try {
+        work.run(result);
+      } catch (IOException | RuntimeException failure) {
+        result.completeExceptionally(failure);
+      }
+    }
+  }
+
+  RelayLoop(Time time, String name) {
+    this.time = time;
+    try {
+      this.selector = Selector.open();
+    } catch (IOException failure) {
+      throw new UnavailableException("the relays for faults cannot start: " + failure, failure);
+    }
+    this.thread = time.newThreads(name).newThread(this::run);
+    thread.start();
+  }
+
+  <T> CompletableFuture<T> submit(Work<T> work) {
+    Job<T> job = new Job<>(work, new CompletableFuture<>());
+    jobs.add(job);
+    if (closed) {
+      refuseJobs();
+    } else {
+      selector.wakeup();
+    }
+    return job.result();
+  }
+
+  /** Hands in work whose end is not awaited. */
+  void execute(Runnable work) {
+    var unused = submit(done -> work.run());
+  }
+
+  private void refuseJobs() {
+    for (Job<?> job = jobs.poll(); job != null; job = jobs.poll()) {
+      job.result().completeExceptionally(new IOException("the swarm is closed"));
+    }
+  }
+
+  private void run() {
+    try (selector) {
+      while (!closed) {
+        long millis =
+            alarm.equals(Instant.MAX)
+                ? 0
+                : Math.max(1, Duration.between(now(), alarm).plusNanos(999_999).toMillis());
+        selector.select(key -> advance((Relay) key.attachment()), millis);
+        for (Job<?> job = jobs.poll(); job != null; job = jobs.poll()) {
+          job.run();
+        }
+        if (!now().isBefore(alarm)) {
+          advanceAll();
+        }
+      }
+      List.copyOf(relays).forEach(Relay::close);
+    } catch (IOException failure) {
+      LOG.error("the relays for faults have stopped", failure);
+    } finally {
+      closed = true;
+      refuseJobs();
+    }
+  }
+
+  void advanceAll() {
+    alarm = Instant.MAX;
+    List.copyOf(relays).forEach(this::advance);
+  }
+
+  void advance(Relay relay) {
+    try {
+      if (relays.contains(relay)) {
+        relay.advance();
+      }
+    } catch (IOException | RuntimeException failure) {
+      LOG.warn("a relay for faults has failed, and is closed", failure);
+      relay.close();
+    }
+  }
+
+  void add(Relay relay) {
+    relays.add(relay);
+    advance(relay);
+  }
+
+  void remove(Relay relay) {
+    relays.remove(relay);
+  }
+
+  /** Advances {@code relay} whenever a channel is ready for {@code operations}, and only then. */
+  void await(SelectableChannel channel, int operations, Relay relay) throws IOException {
+    SelectionKey key = channel.keyFor(selector);
+    if (key == null) {
+      channel.register(selector, operations, relay);
+    } else {
+      key.interestOps(operations);
+    }
+  }
+
+  /** Whether a moment has come; if not, all relays are advanced when it does. */
+  boolean isDue(Instant moment) {
+    if (!moment.isAfter(now())) {
+      return true;
+    }
+    alarm = moment.isBefore(alarm) ? moment : alarm;
+    return false;
+  }
+
+  Instant now() {
+    return time.now();
+  }
+
+  /** An empty buffer, valid until the next call. */
+  ByteBuffer scratch() {
+    return buffer.clear();
+  }
+
+  /** What was read into the {@link #scratch} buffer. */
+  ByteBuffer copyOfScratch() {
+    return ByteBuffer.allocate(buffer.position()).put(buffer.flip()).flip();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    selector.wakeup();
+    try {
+      thread.join(CLOSE_MILLIS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

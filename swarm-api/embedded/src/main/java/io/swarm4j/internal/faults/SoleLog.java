@@ -1,0 +1,117 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.State;
+import io.swarm4j.store.View;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** The log on disk of a swarm's only manager, which does not lead while it is down. Thread-safe. */
+final class SoleLog implements Log, Log.Replica {
+  private final Log log;
+  private final Rules rules;
+  private final String manager;
+  private @Nullable Replica replica;
+  private CompletionStage<?> lastWrite = CompletableFuture.completedFuture(null);
+  private long term;
+  private boolean offered;
+  private boolean leading;
+
+  SoleLog(Log log, Rules rules, String manager) {
+    this.log = log;
+    this.rules = rules;
+    this.manager = manager;
+  }
+
+  @Override
+  public void open(Replica opened) {
+    synchronized (this) {
+      replica = opened;
+    }
+    rules.watch(this::adjust);
+    log.open(this);
+  }
+
+  private synchronized Replica replica() {
+    return Objects.requireNonNull(replica, "the log is not open");
+  }
+
+  /** A leader begins only once all that it proposed before is on disk. */
+  private synchronized void adjust() {
+    boolean wanted = offered && rules.talk(manager, manager);
+    if (leading && !wanted) {
+      leading = false;
+      replica().leadershipLost();
+    } else if (wanted && !leading && !lastWrite.toCompletableFuture().isDone()) {
+      var unused = lastWrite.whenComplete((done, failure) -> adjust());
+    } else if (wanted && !leading) {
+      leading = true;
+      replica().leadershipGained(term);
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> propose(LogEntry entry) {
+    CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
+    synchronized (this) {
+      if (!leading) {
+        return CompletableFuture.failedFuture(
+            new UnavailableException("manager " + manager + " is down"));
+      }
+      lastWrite = over;
+    }
+    return log.propose(entry).whenComplete((done, failure) -> over.complete(null));
+  }
+
+  @Override
+  public int fullEntrySize(State head) {
+    return log.fullEntrySize(head);
+  }
+
+  @Override
+  public void close() {
+    log.close();
+  }
+
+  @Override
+  public synchronized void leadershipGained(long newTerm) {
+    term = newTerm;
+    offered = true;
+    adjust();
+  }
+
+  @Override
+  public synchronized void leadershipLost() {
+    offered = false;
+    adjust();
+  }
+
+  @Override
+  public synchronized void restore(View state) {
+    replica().restore(state);
+  }
+
+  @Override
+  public synchronized void committed(LogEntry entry) {
+    replica().committed(entry);
+  }
+
+  @Override
+  public synchronized void termBegan(long newTerm) {
+    replica().termBegan(newTerm);
+  }
+
+  @Override
+  public void failed(UnavailableException why) {
+    replica().failed(why);
+  }
+
+  @Override
+  public View state() {
+    return replica().state();
+  }
+}

@@ -1,0 +1,254 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.internal.faults.LocalTasks.LocalTask;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.network.internal.BackendRelays;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the relays that tasks and the balancer ask for, and closes them with their tasks.
+ * Thread-safe; its state belongs to the relay loop.
+ */
+final class TaskRelays implements BackendRelays {
+  /** How long a caller waits to learn whether the destination refuses, as with a full backlog. */
+  private static final long DIAL_MILLIS = 100;
+
+  private final RelayLoop loop;
+  private final Rules rules;
+  private final LocalTasks tasks;
+  private final Routes routes;
+  private final Callers streamCallers = new Callers();
+  private final Callers datagramCallers = new Callers();
+  private final Map<Key, Opened> ports = new HashMap<>();
+
+  private enum Use {
+    STREAMS,
+    GATE,
+    DATAGRAMS
+  }
+
+  /**
+   * What a port is for.
+   *
+   * @param owner the task with which it ends
+   */
+  private record Key(TaskId owner, Use use, Peer from, InetSocketAddress destination) {}
+
+  private record Opened(RelayLoop.Relay relay, InetSocketAddress address) {}
+
+  TaskRelays(RelayLoop loop, Routes routes) {
+    this.loop = loop;
+    this.rules = routes.rules();
+    this.tasks = routes.tasks();
+    this.routes = routes;
+    tasks.onEnd(task -> loop.execute(() -> closePortsOf(task.id())));
+  }
+
+  private void closePortsOf(TaskId task) {
+    for (Key key : List.copyOf(ports.keySet())) {
+      if (key.owner().equals(task)) {
+        Objects.requireNonNull(ports.remove(key)).relay().close();
+      }
+    }
+  }
+
+  /** The same names, with these relays. */
+  NameResolver behind(NameResolver names) {
+    return new RelayedNames(names);
+  }
+
+  private StreamRelay relay(Route route) {
+    StreamRelay relay = new StreamRelay(loop, rules, streamCallers, route);
+    loop.add(relay);
+    return relay;
+  }
+
+  /** Calls the destination first, so that the caller is refused if the destination refuses. */
+  private InetSocketAddress dial(Route route) throws IOException {
+    StreamRelay relay = call(result -> result.complete(relay(route)));
+    try {
+      if (rules.connects(route.from(), route.to())
+          && !relay.dialled().get(DIAL_MILLIS, TimeUnit.MILLISECONDS)
+          && rules.connects(route.from(), route.to())) {
+        loop.execute(relay::close);
+        throw new ConnectException("Connection refused");
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException undecided) {
+      // the relay keeps trying, and resets the caller if it is refused after all
+    }
+    return call(result -> result.complete(RelayPort.single(loop, relay).address()));
+  }
+
+  private InetSocketAddress port(Key key, Supplier<@Nullable Route> route, Route first)
+      throws IOException {
+    Supplier<Route> latest = () -> Objects.requireNonNullElse(route.get(), first);
+    return call(
+        result -> {
+          Opened opened = ports.get(key);
+          if (opened == null) {
+            opened = open(key.use(), latest);
+            ports.put(key, opened);
+          }
+          loop.advance(opened.relay());
+          result.complete(opened.address());
+        });
+  }
+
+  private Opened open(Use use, Supplier<Route> route) throws IOException {
+    if (use == Use.DATAGRAMS) {
+      DatagramRelay relay = DatagramRelay.open(loop, rules, datagramCallers, route);
+      return new Opened(relay, relay.address());
+    }
+    Supplier<StreamRelay> relays = () -> relay(route.get());
+    RelayPort port =
+        use == Use.GATE
+            ? RelayPort.gate(loop, relays, () -> routes.isSilent(route.get()))
+            : RelayPort.shared(loop, relays);
+    return new Opened(port, port.address());
+  }
+
+  private <T> T call(RelayLoop.Work<T> work) throws IOException {
+    CompletableFuture<T> result = loop.submit(work);
+    try {
+      return result.get();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while a relay was opened");
+    } catch (ExecutionException failed) {
+      throw new IOException("no relay for faults can be opened: " + failed.getCause(), failed);
+    }
+  }
+
+  /**
+   * The balancer is never told of a partition: it would try other backends, and reset its client in
+   * the end. Its connection is accepted, and waits.
+   */
+  @Override
+  public InetSocketAddress connect(Choice choice) throws IOException {
+    return dial(route(choice, streamCallers));
+  }
+
+  @Override
+  public InetSocketAddress datagrams(Choice choice) throws IOException {
+    Route route = route(choice, datagramCallers);
+    TaskId backend = TaskId.parse(choice.backend());
+    return port(
+        new Key(backend, Use.DATAGRAMS, route.from(), choice.address()), () -> route, route);
+  }
+
+  private Route route(Choice choice, Callers callers) throws IOException {
+    Peer backend = routes.peerOf(TaskId.parse(choice.backend()));
+    Optional<Route> front =
+        call(
+            result -> {
+              Callers.Caller caller = callers.at(choice.client());
+              if (caller != null && caller.route().kind() == Route.Kind.VIRTUAL) {
+                caller.balanced().accept(backend);
+              }
+              result.complete(Optional.ofNullable(caller).map(Callers.Caller::route));
+            });
+    Peer from =
+        front
+            .map(Route::behindBalancer)
+            .orElseGet(() -> routes.entrance(choice.frontend().getAddress()));
+    return new Route(from, backend, Route.Kind.DIRECT, null, choice.address());
+  }
+
+  private final class RelayedNames implements NameResolver, Relays {
+    private final NameResolver names;
+
+    RelayedNames(NameResolver names) {
+      this.names = names;
+    }
+
+    @Override
+    public void covers(TaskId task) {
+      tasks.covered(task);
+    }
+
+    @Override
+    public void resolved(TaskId task) {
+      tasks.resolved(task);
+    }
+
+    @Override
+    public @Nullable InetSocketAddress connect(TaskId task, InetSocketAddress destination)
+        throws IOException {
+      return relayFor(task, destination, null);
+    }
+
+    @Override
+    public @Nullable InetSocketAddress streams(TaskId task, InetSocketAddress destination)
+        throws IOException {
+      return relayFor(task, destination, Use.STREAMS);
+    }
+
+    @Override
+    public @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
+        throws IOException {
+      boolean isReply = call(result -> result.complete(datagramCallers.at(destination) != null));
+      return isReply ? null : relayFor(task, destination, Use.DATAGRAMS);
+    }
+
+    /**
+     * The relay of a task for a destination.
+     *
+     * @param use null for a single connection
+     */
+    private @Nullable InetSocketAddress relayFor(
+        TaskId id, InetSocketAddress destination, @Nullable Use use) throws IOException {
+      LocalTask task = tasks.get(id);
+      if (task == null) {
+        throw new ConnectException("task " + id + " has ended");
+      }
+      tasks.relayed(id);
+      Route route = routes.of(task, destination);
+      if (route == null) {
+        return null;
+      }
+      Use needed = use != Use.DATAGRAMS && routes.isSilent(route) ? Use.GATE : use;
+      return needed == null
+          ? dial(route)
+          : port(
+              new Key(id, needed, task.peer(), destination),
+              () -> routes.of(task, destination),
+              route);
+    }
+
+    @Override
+    public List<Ip> resolve(String name, List<NetworkId> networks) {
+      return names.resolve(name, networks);
+    }
+
+    @Override
+    public List<Ip> servers(List<NetworkId> networks) {
+      return names.servers(networks);
+    }
+
+    @Override
+    public @Nullable PortMap ports() {
+      return names.ports();
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.swarm4j.agent.jvm;
+
+import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.TaskAddresses;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.Relays;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.TaskId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/** Finds where a task reaches others: directly or, if the swarm has faults, at a relay. */
+final class Peers {
+  private final TaskContext context;
+  private final TaskId task;
+  private final @Nullable Relays relays;
+
+  /** Clients take the first address of a name: it is another one each time. */
+  private final AtomicInteger lookups = new AtomicInteger();
+
+  Peers(TaskContext context) {
+    this.context = context;
+    this.task = context.task().id();
+    this.relays = context.names() instanceof Relays present ? present : null;
+    if (relays != null) {
+      relays.covers(task);
+    }
+  }
+
+  /** See {@link JvmTask#resolveAll}. */
+  List<InetAddress> resolve(String host) throws UnknownHostException {
+    List<InetAddress> found = lookUp(host);
+    if (relays != null && !TaskAddresses.of(context).containsAll(found)) {
+      relays.resolved(task);
+    }
+    return found;
+  }
+
+  /** See {@link JvmTask#reach}. */
+  InetSocketAddress reach(String host, int port) throws IOException {
+    List<InetAddress> found = lookUp(host);
+    InetSocketAddress relay = relays == null ? null : relays.streams(task, choose(found, port));
+    return relay != null ? relay : TaskAddresses.reach(context, found, port);
+  }
+
+  /** The same for one connection that follows at once. */
+  InetSocketAddress forOneConnection(String host, int port) throws IOException {
+    List<InetAddress> found = lookUp(host);
+    InetSocketAddress relay = relays == null ? null : relays.connect(task, choose(found, port));
+    return relay != null ? relay : TaskAddresses.reach(context, found, port);
+  }
+
+  private List<InetAddress> lookUp(String host) throws UnknownHostException {
+    List<InetAddress> found = new ArrayList<>(TaskAddresses.resolve(context, host));
+    Collections.rotate(found, -lookups.getAndIncrement());
+    return found;
+  }
+
+  /** The first address; where it is known which of them listen, the first of those. */
+  private InetSocketAddress choose(List<InetAddress> addresses, int port) {
+    PortMap shared = TaskAddresses.sharedBy(context);
+    InetAddress chosen =
+        addresses.stream()
+            .filter(address -> shared == null || shared.find(Ip.of(address), port) != null)
+            .findFirst()
+            .orElse(addresses.get(0));
+    return new InetSocketAddress(chosen, port);
+  }
+}
