@@ -230,6 +230,12 @@
                 <binaryCompatible>true</binaryCompatible>
                 <sourceCompatible>true</sourceCompatible>
               </overrideCompatibilityChangeParameter>
+              <!-- Reported of classes whose constructors were private before, too. A lost constructor is reported as such. -->
+              <overrideCompatibilityChangeParameter>
+                <compatibilityChange>CLASS_NOW_NOT_EXTENDABLE</compatibilityChange>
+                <binaryCompatible>true</binaryCompatible>
+                <sourceCompatible>true</sourceCompatible>
+              </overrideCompatibilityChangeParameter>
               <!-- Reported of new records, which cannot be extended. A new method of an interface is reported there. -->
               <overrideCompatibilityChangeParameter>
                 <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>

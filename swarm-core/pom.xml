@@ -17,6 +17,10 @@
 
   <properties>
     <module.name>io.swarm4j.core</module.name>
+    <!-- Records that have grown since a release, and how many components they had: see FormerFactories. -->
+    <former.factories>
+      io.swarm4j.model.NodeDescription:11
+    </former.factories>
   </properties>
 
   <dependencies>
@@ -28,6 +32,31 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>former-factories</id>
+            <phase>compile</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument>
+                <argument>${project.basedir}/src/build/java/FormerFactories.java</argument>
+                <argument>${project.build.directory}/generated-sources/annotations</argument>
+                <argument>${project.build.outputDirectory}</argument>
+                <classpath/>
+                <argument>${former.factories}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

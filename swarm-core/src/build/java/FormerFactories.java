@@ -1,0 +1,70 @@
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.tools.ToolProvider;
+
+/**
+ * Keeps the static factories that released builders had. RecordBuilder generates one factory with
+ * all components, so a new component would remove the former signature. This step of the build
+ * appends it to the generated source, and compiles that source again.
+ *
+ * <p>Arguments: the folder of generated sources, the folder of classes, the class path, and a list
+ * of {@code record:count}, the number of components that a record had in a release.
+ */
+final class FormerFactories {
+  private FormerFactories() {}
+
+  public static void main(String[] args) throws IOException {
+    List<String> javac = new ArrayList<>(List.of("-d", args[1], "-cp", args[2], "--release", "17"));
+    javac.addAll(List.of("-g", "-proc:none", "-encoding", "UTF-8", "-XDstringConcat=inline"));
+    for (String entry : args[3].strip().split("\\s+")) {
+      String[] parts = entry.split(":", 2);
+      Path source = Path.of(args[0], parts[0].replace('.', '/') + "Builder.java");
+      String record = parts[0].substring(parts[0].lastIndexOf('.') + 1);
+      String text = Files.readString(source);
+      String factory = factory(record, parameters(record, text), Integer.parseInt(parts[1]));
+      if (!text.contains(factory)) {
+        Files.writeString(source, text.substring(0, text.lastIndexOf('}')) + factory + "}\n");
+      }
+      javac.add(source.toString());
+    }
+    System.exit(
+        ToolProvider.getSystemJavaCompiler().run(null, null, null, javac.toArray(String[]::new)));
+  }
+
+  /** Those of the generated factory, each with its type. */
+  private static List<String> parameters(String record, String source) {
+    Matcher factory =
+        Pattern.compile("public static " + record + " " + record + "\\(([^{]*)\\) \\{")
+            .matcher(source);
+    if (!factory.find()) {
+      throw new IllegalStateException(record + "Builder has no static factory " + record + "(...)");
+    }
+    List<String> parameters = new ArrayList<>();
+    String open = "";
+    for (String part : factory.group(1).split(",", -1)) {
+      open = open.isEmpty() ? part.strip() : open + ", " + part.strip();
+      if (count(open, '<') == count(open, '>')) {
+        parameters.add(open);
+        open = "";
+      }
+    }
+    return parameters;
+  }
+
+  private static long count(String text, char wanted) {
+    return text.chars().filter(each -> each == wanted).count();
+  }
+
+  private static String factory(String record, List<String> all, int count) {
+    List<String> parameters = all.subList(0, count);
+    List<String> names = parameters.stream().map(each -> each.replaceAll("(?s).*\\s", "")).toList();
+    return "\n    /** The factory of an earlier release; later components get their defaults. */\n"
+        + ("    public static " + record + " " + record + "(" + String.join(", ", parameters))
+        + (") {\n        return new " + record + "(" + String.join(", ", names) + ");\n    }\n");
+  }
+}
