@@ -32,15 +32,18 @@ final class CapacityIsKept implements Invariant {
   @Override
   public void check(Commit commit, Consumer<String> breach) {
     Set<NodeId> touched = new LinkedHashSet<>();
+    Set<TaskId> placed = new HashSet<>();
     for (Change change : commit.changes()) {
       if (change.after() instanceof Task after
           && NodeLoad.takesRoom(after)
-          && !(change.before() instanceof Task before && NodeLoad.takesRoom(before))
-          && isConstrained(commit.after(), after)) {
-        touched.add(after.nodeId());
+          && !(change.before() instanceof Task before && NodeLoad.takesRoom(before))) {
+        placed.add(after.id());
+        if (isConstrained(commit.after(), after)) {
+          touched.add(after.nodeId());
+        }
       }
     }
-    touched.forEach(node -> checkNode(commit.after(), node, breach));
+    touched.forEach(node -> checkNode(commit.after(), node, placed, breach));
   }
 
   /** Whether it asks for anything that can run out. */
@@ -53,10 +56,11 @@ final class CapacityIsKept implements Invariant {
 
   @Override
   public void check(State state, Consumer<String> breach) {
-    state.nodes().forEach(node -> checkNode(state, node.id(), breach));
+    state.nodes().forEach(node -> checkNode(state, node.id(), Set.of(), breach));
   }
 
-  private static void checkNode(State state, NodeId id, Consumer<String> breach) {
+  private static void checkNode(
+      State state, NodeId id, Set<TaskId> placed, Consumer<String> breach) {
     Node node = state.node(id);
     if (node == null) {
       return;
@@ -81,9 +85,9 @@ final class CapacityIsKept implements Invariant {
               "host port " + port + " of node " + node.hostname() + " was given to two tasks");
         }
       }
-      int limit = spec.task().placement().maxReplicasPerNode();
-      int count = load.tasksOf(task.serviceId());
-      if (limit > 0 && task.isDesiredAlive() && count > limit && isNewest(state, task, id)) {
+      int limit = limitOf(state, task);
+      long count = limit > 0 && task.isDesiredAlive() ? counted(state, task, id, placed, heirs) : 0;
+      if (count > limit) {
         breach.accept(
             count
                 + " tasks of service "
@@ -115,10 +119,24 @@ final class CapacityIsKept implements Invariant {
         .collect(Collectors.toSet());
   }
 
-  /** Whether its limit is in force, rather than that of one that came later. */
-  private static boolean isNewest(State state, Task task, NodeId node) {
+  /**
+   * The tasks of its service that a task's limit had to count: those that were there when it was
+   * placed, and those with a limit at least as strict. A task of a laxer spec may come after it.
+   */
+  private static long counted(
+      State state, Task task, NodeId node, Set<TaskId> placed, Set<TaskId> heirs) {
+    int limit = limitOf(state, task);
     return state.tasksOn(node).stream()
         .filter(other -> other.serviceId().equals(task.serviceId()) && NodeLoad.takesRoom(other))
-        .noneMatch(other -> other.generation() > task.generation());
+        .filter(other -> other.isDesiredAlive() && !heirs.contains(other.id()))
+        .filter(
+            other ->
+                (placed.contains(task.id()) && !placed.contains(other.id()))
+                    || (limitOf(state, other) > 0 && limitOf(state, other) <= limit))
+        .count();
+  }
+
+  private static int limitOf(State state, Task task) {
+    return state.specOf(task).task().placement().maxReplicasPerNode();
   }
 }
