@@ -21,18 +21,22 @@ final class RolloutProof {
         || hasAnyRun(state, service);
   }
 
-  /** Whether a task of the present spec has run, and had not failed before the roll-out began. */
+  /** Whether a task of the present spec has run, and is not one of an earlier release. */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()
-        .filter(task -> hasRun(task) && !hadFailedBefore(task, service.updateStatus()))
+        .filter(task -> hasRun(task) && !isPast(state, task, service.updateStatus()))
         .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
   }
 
-  private static boolean hadFailedBefore(Task task, @Nullable UpdateStatus rollout) {
+  /** Whether a task had ended before the roll-out began, and has failed or got a successor. */
+  private static boolean isPast(State state, Task task, @Nullable UpdateStatus rollout) {
     Instant begun = rollout == null ? null : rollout.startedAt();
     return begun != null
-        && task.state() == TaskState.FAILED
-        && task.meta().updatedAt().isBefore(begun);
+        && task.state().isTerminal()
+        && task.meta().updatedAt().isBefore(begun)
+        && (task.state() == TaskState.FAILED
+            || state.tasksIn(task.serviceId(), task.slot()).stream()
+                .anyMatch(other -> other.generation() > task.generation()));
   }
 
   /** Whether a task of the present spec is to run, or has failed to. */

@@ -71,6 +71,8 @@ class StoriesTest {
     "contention, 2031, an update still waited for a volume that was no longer required",
     "operations, 6021, tasks that had failed long before completed a rollback",
     "role-changes, 21, a manager came back into the group while it was demoted",
+    "operations, 455, tasks that had completed before a rollback completed it",
+    "contention, 595, a limit for each node was held against a task of an earlier spec",
     "role-changes, 147, a manager was let in after it had been taken out",
     "role-changes, 754, a manager that was wanted again was left out of the group"
   })
