@@ -19,6 +19,7 @@
     <module.name>io.swarm4j.core</module.name>
     <!-- Records that have grown since a release, and how many components they had: see FormerFactories. -->
     <former.factories>
+      io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.NodeDescription:11
     </former.factories>
   </properties>

@@ -13,6 +13,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -57,6 +58,9 @@ public final class Agent implements AutoCloseable {
   /** Beats without an answer after which the connection is given up. */
   private static final int SILENT_BEATS = 3;
 
+  /** The same for a node with a lease, which has to find the next leader before that expires. */
+  private static final int SILENT_BEATS_WITH_LEASE = 2;
+
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
@@ -76,7 +80,12 @@ public final class Agent implements AutoCloseable {
   private long reportSequence;
   private int unansweredBeats;
   private final SelfFencing fencing;
+  private final NodeLease lease;
   private Instant asked;
+  private long soughtTerm;
+  private int unansweredRegistrations;
+  private boolean closing;
+  private @Nullable CompletableFuture<Void> allHeard;
   private ToManager.@Nullable Report unheard;
   private boolean unheardForABeat;
   private boolean reportPlanned;
@@ -109,6 +118,7 @@ public final class Agent implements AutoCloseable {
     this.runtime = runtime;
     this.loop = loop;
     this.fencing = new SelfFencing(loop);
+    this.lease = new NodeLease(loop, timing -> fencing.loseLease(timing.stopGrace()));
     this.asked = loop.now();
     this.chance = chance;
     this.managers = managers;
@@ -177,6 +187,20 @@ public final class Agent implements AutoCloseable {
     return runtime;
   }
 
+  NodeLease lease() {
+    return lease;
+  }
+
+  /** Without a lease, an assignment may have been so long on its way that a successor runs. */
+  boolean mayStartFenced() {
+    return lease.timing() == null || (!lease.isExpired() && hasSession() && expectedSequence > 0);
+  }
+
+  /** Whether it is handing its tasks over, and starts no more. */
+  boolean isClosing() {
+    return closing;
+  }
+
   private @Nullable Container container(TaskId task) {
     TaskRun run = runs.get(task);
     return run == null ? null : run.container();
@@ -207,12 +231,46 @@ public final class Agent implements AutoCloseable {
       link = fresh;
       fresh.send(first);
       heartbeat.cancel();
-      heartbeat = loop.schedule(LONGEST_BACKOFF, () -> lost(mine, "no answer to the registration"));
+      heartbeat =
+          loop.schedule(
+              registrationLimit(),
+              () -> {
+                unansweredRegistrations++;
+                lost(mine, "no answer to the registration");
+              });
     } catch (RuntimeException unreachable) {
       LOG.debug("node {}: no manager in reach", node, unreachable);
       hangUp();
       retryLater();
     }
+  }
+
+  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
+  private Duration registrationLimit() {
+    FailoverTiming timing = lease.timing();
+    Duration limit =
+        timing == null
+            ? LONGEST_BACKOFF
+            : timing.lease().multipliedBy(1L + unansweredRegistrations);
+    return limit.compareTo(LONGEST_BACKOFF) < 0 ? limit : LONGEST_BACKOFF;
+  }
+
+  /**
+   * Tells this agent that a leader has begun its term. Unless it has a session with that one, it
+   * registers at once instead of waiting for the former leader, which may be silent. Any thread.
+   */
+  public void leaderElected(long term) {
+    loop.execute(
+        () -> {
+          if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
+            soughtTerm = term;
+            retry.cancel();
+            backoff = Duration.ZERO;
+            unansweredRegistrations = 0;
+            hangUp();
+            connect();
+          }
+        });
   }
 
   private NodeDescription description() {
@@ -259,7 +317,9 @@ public final class Agent implements AutoCloseable {
 
   private void retryLater() {
     Duration longer = FIRST_BACKOFF.plus(backoff.multipliedBy(2));
-    backoff = longer.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : longer;
+    FailoverTiming timing = lease.timing();
+    Duration longest = timing == null ? LONGEST_BACKOFF : timing.reconnect().dividedBy(2);
+    backoff = longer.compareTo(longest) > 0 ? longest : longer;
     retry.cancel();
     retry = loop.schedule(chance.between(Duration.ZERO, backoff), this::connect);
   }
@@ -271,18 +331,22 @@ public final class Agent implements AutoCloseable {
       lost(connection, refused.why());
     } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
       fencing.answered(asked);
+      renewLease(
+          heard.failover(), heard.unconfirmed(), Objects.requireNonNullElse(heard.sent(), asked));
       unansweredBeats = 0;
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
         fencing.asksAfter(heard.next());
         planBeat(heard.next());
+        fencing.resume();
       }
     } else if (message instanceof ToNode.ReportHeard heard
         && heard.session() == session
         && heard.sequence() == reportSequence) {
       unheard = null;
       planReport();
+      lookWhetherHeard();
     } else if (message instanceof ToNode.StreamPart part
         && part.session() == session
         && streams != null) {
@@ -290,6 +354,15 @@ public final class Agent implements AutoCloseable {
     } else if (message instanceof ToNode.Assignments assignments
         && assignments.session() == session) {
       assigned(assignments);
+    }
+  }
+
+  private void renewLease(
+      @Nullable Duration failover, @Nullable Duration unconfirmed, Instant sent) {
+    boolean had = lease.timing() != null;
+    lease.renew(failover, unconfirmed, sent);
+    if (had && failover == null) {
+      fencing.watch(); // each fence has its own time again
     }
   }
 
@@ -306,6 +379,8 @@ public final class Agent implements AutoCloseable {
     }
     latestTerm = registered.term();
     fencing.answered(asked);
+    renewLease(registered.failover(), registered.unconfirmed(), asked);
+    unansweredRegistrations = 0;
     session = registered.session();
     streams = new TaskStreams(loop, session, this::container, Objects.requireNonNull(link)::send);
     expectedSequence = 0;
@@ -313,6 +388,9 @@ public final class Agent implements AutoCloseable {
     unansweredBeats = 0;
     fencing.asksAfter(registered.heartbeat());
     planBeat(registered.heartbeat());
+    if (closing) {
+      beat();
+    }
     for (TaskRun run : runs.values()) {
       if (run.isAssigned()) { // of others the manager knows more
         unreported.put(run.id(), run.status());
@@ -347,16 +425,17 @@ public final class Agent implements AutoCloseable {
       lost(connection, outage.get());
       return;
     }
-    if (++unansweredBeats > SILENT_BEATS) {
+    FailoverTiming timing = lease.timing();
+    if (++unansweredBeats > (timing == null ? SILENT_BEATS : SILENT_BEATS_WITH_LEASE)) {
       lost(connection, "the manager no longer answers");
       return;
     }
     if (unansweredBeats == 1) {
       asked = loop.now();
     }
-    open.send(new ToManager.Heartbeat(session));
+    open.send(new ToManager.Heartbeat(session, timing == null ? null : loop.now(), closing));
     repeatReport(open);
-    planBeat(UNANSWERED_BEAT);
+    planBeat(timing == null ? UNANSWERED_BEAT : timing.heartbeat());
     describe();
   }
 
@@ -526,6 +605,10 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
+          if (lease.timing() != null && !closed) {
+            handOver(limit, done);
+            return;
+          }
           ShutdownReport report = new ShutdownReport(node, loop, managers, hasSession());
           if (unheard != null) {
             unheard.tasks().forEach(task -> report.add(task.task(), task.status()));
@@ -536,6 +619,39 @@ public final class Agent implements AutoCloseable {
               .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
         });
     return done;
+  }
+
+  /**
+   * A node with a lease keeps its session until its tasks have ended: their successors must wait
+   * for that, however long the grace period is. If the lease expires meanwhile, the grace is cut
+   * short.
+   */
+  private void handOver(Duration limit, CompletableFuture<Void> done) {
+    closing = true;
+    unansweredBeats = 0;
+    beat();
+    CompletableFuture<Void> heard = new CompletableFuture<>();
+    var unused =
+        heard.thenRun(
+            () -> {
+              leave(true);
+              done.complete(null);
+            });
+    endAll(run -> run.handOver(limit), limit)
+        .whenCompleteAsync(
+            (ended, failure) -> {
+              allHeard = heard;
+              loop.schedule(ShutdownReport.LIMIT, () -> heard.complete(null));
+              lookWhetherHeard();
+            },
+            loop);
+  }
+
+  private void lookWhetherHeard() {
+    boolean told = hasSession() ? unheard == null && unreported.isEmpty() : runs.isEmpty();
+    if (allHeard != null && told) {
+      allHeard.complete(null);
+    }
   }
 
   /**
@@ -573,6 +689,7 @@ public final class Agent implements AutoCloseable {
     }
     retry.cancel();
     fencing.close();
+    lease.close();
     hangUp();
   }
 

@@ -43,7 +43,7 @@ final class SelfFencing {
 
   /** A task has heard what is wanted of it. */
   void assigned(TaskRun run) {
-    if (run.isolationLimit() != null) {
+    if (run.isolationLimit() != null || run.isFenced()) {
       runs.add(run);
     }
   }
@@ -51,6 +51,16 @@ final class SelfFencing {
   /** A task is gone from the node. */
   void removed(TaskRun run) {
     runs.remove(run);
+  }
+
+  /** The node's lease has expired: its fenced tasks end within {@code grace}. */
+  void loseLease(Duration grace) {
+    List.copyOf(runs).stream().filter(TaskRun::isFenced).forEach(run -> run.loseLease(grace));
+  }
+
+  /** Starts the fenced tasks that have waited for a lease. */
+  void resume() {
+    List.copyOf(runs).stream().filter(TaskRun::isFenced).forEach(TaskRun::advance);
   }
 
   /** Watches over the tasks, if any of them minds. */

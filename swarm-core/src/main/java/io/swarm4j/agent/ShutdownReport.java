@@ -30,7 +30,7 @@ final class ShutdownReport {
   static final String WHY = "the node was shut down";
 
   /** How long the end of a node waits for the leader's answer. */
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  static final Duration LIMIT = Duration.ofSeconds(2);
 
   private static final Duration RETRY = Duration.ofMillis(50);
 

@@ -16,6 +16,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -47,6 +48,7 @@ final class TaskRun {
   private final Loop loop;
   private final TaskId id;
   private final CompletableFuture<Void> lingered = new CompletableFuture<>();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
   private @Nullable Assignment assignment;
   private @Nullable Container container;
   private @Nullable HealthChecks health;
@@ -184,6 +186,10 @@ final class TaskRun {
       become(TaskState.SHUTDOWN, "shutdown", "", new Reason.Stopped("never started"));
       return;
     }
+    if (agent.isClosing()) {
+      endWithNode(ShutdownReport.WHY);
+      return;
+    }
     given = latest.files();
     TaskContext context = new TaskTemplates(agent, latest).context();
     variables = context.env();
@@ -252,14 +258,17 @@ final class TaskRun {
     }
   }
 
-  private void advance() {
+  /** Takes the next step towards the desired state, if there is one. */
+  void advance() {
     if (status.state().isTerminal()) {
       return;
     }
     if (desired.isAfter(TaskState.COMPLETE)) {
       stop();
-    } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY) {
-      start();
+    } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY && !stopping) {
+      if (!isFenced() || agent.mayStartFenced()) {
+        start();
+      }
     }
   }
 
@@ -415,10 +424,68 @@ final class TaskRun {
       return null;
     }
     DisconnectPolicy policy = assignment.service().disconnect();
+    FailoverTiming timing = agent.lease().timing();
     if (policy instanceof DisconnectPolicy.StopAfter stop) {
-      return stop.after();
+      return timing != null && stop.after().compareTo(timing.lease()) < 0
+          ? timing.lease()
+          : stop.after();
     }
-    return policy instanceof DisconnectPolicy.Fence fence ? fence.after() : null;
+    return timing == null && policy instanceof DisconnectPolicy.Fence fence ? fence.after() : null;
+  }
+
+  boolean isFenced() {
+    return assignment != null && assignment.service().isFenced();
+  }
+
+  /** Ends it within {@code grace}, also if it is stopping already with more time. */
+  void loseLease(Duration grace) {
+    leaveNode(grace, "the lease of its node has expired");
+  }
+
+  /**
+   * Ends it because its node closes, and reports that as any other change. A task of a job may
+   * finish first, lest its work be repeated.
+   *
+   * @param limit longest time until it is ended by force
+   * @return completes once it has ended
+   */
+  CompletionStage<Void> handOver(Duration limit) {
+    Assignment last = assignment;
+    if (last == null || GuestServices.isGuest(last.service())) {
+      return retire(limit);
+    }
+    if (last.service().mode().isJob() && status.state().isAfter(TaskState.READY) && !isOver()) {
+      Duration toFinish = shorter(grace(), limit.multipliedBy(2).dividedBy(3));
+      loop.schedule(toFinish, () -> leaveNode(limit.minus(toFinish), ShutdownReport.WHY));
+    } else {
+      leaveNode(limit, ShutdownReport.WHY);
+    }
+    return over;
+  }
+
+  private void leaveNode(Duration limit, String why) {
+    if (container == null || isOver() || gone) {
+      return;
+    }
+    boolean first = !stopping;
+    stopping = true;
+    CompletionStage<Void> stop = container.stop(shorter(grace(), limit));
+    if (first) {
+      endHealth();
+      stopped(stop, () -> endWithNode(why));
+    }
+  }
+
+  private void endWithNode(String why) {
+    Exit exit = container == null ? null : now(container.exit());
+    if (exit != null) {
+      withExitCode(exit.code());
+    }
+    become(TaskState.SHUTDOWN, "shutdown", why, new Reason.NodeLost(agent.node(), why));
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   /** Ends it, because the node has heard of no manager for {@code limit}. */
@@ -535,6 +602,9 @@ final class TaskRun {
               new TaskStatus(
                   state, loop.now(), message, err, reason, status.container(), status.health()));
       agent.changed(this);
+      if (state.isTerminal()) {
+        over.complete(null);
+      }
     }
   }
 
@@ -610,8 +680,7 @@ final class TaskRun {
     if (container == null) {
       return CompletableFuture.completedFuture(null);
     }
-    Duration grace = grace();
-    return container.stop(grace.compareTo(limit) < 0 ? grace : limit);
+    return container.stop(shorter(grace(), limit));
   }
 
   /** The same as {@link #retire}, and adds its end to the last report of its node. */
@@ -651,20 +720,21 @@ final class TaskRun {
    * Completes if a task that is retired now outlives its grace period and cannot be ended by force.
    */
   CompletionStage<Void> giveUpAfter(Duration limit) {
-    Instant end = loop.now().plus(grace().compareTo(limit) < 0 ? grace() : limit);
-    CompletableFuture<Void> over = new CompletableFuture<>();
+    Instant end = loop.now().plus(shorter(grace(), limit));
+    CompletableFuture<Void> abandoned = new CompletableFuture<>();
     Runnable giveUp =
         () -> {
           givenUp = true;
-          over.complete(null);
+          abandoned.complete(null);
         };
     var unused = lingered.thenRun(() -> loop.schedule(Duration.between(loop.now(), end), giveUp));
-    return over;
+    return abandoned;
   }
 
   /** Lets go without touching the container. */
   void abandon() {
     gone = true;
+    over.complete(null);
     endHealth();
   }
 }

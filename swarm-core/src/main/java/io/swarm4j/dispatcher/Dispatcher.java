@@ -15,6 +15,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
@@ -59,6 +60,7 @@ public final class Dispatcher implements Reconciler {
 
   private static final String SEEKING = "node is currently trying to find new manager";
   private static final String SILENT = "heartbeat failure";
+  private static final String CLOSING = "the node is shutting down";
   private static final String NOT_LEADING = "this manager does not lead the swarm";
   private static final double HEARTBEAT_JITTER = 0.1;
   private static final int MOST_REGISTRATIONS = 3;
@@ -73,6 +75,7 @@ public final class Dispatcher implements Reconciler {
   private final Set<TaskId> withdrawing = new LinkedHashSet<>();
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final StreamSwitch streams = new StreamSwitch();
+  private final Leases leases;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
   private long lastSession;
@@ -82,6 +85,7 @@ public final class Dispatcher implements Reconciler {
     this.store = store;
     this.loop = loop;
     this.gate = gate;
+    this.leases = new Leases(loop, this::leaseExpired);
     store.onCommit(this::committed);
   }
 
@@ -144,15 +148,58 @@ public final class Dispatcher implements Reconciler {
       unfit(peer, unfit);
     } else if (session == null || sessions.get(session.node) != session) {
       peer.out.accept(new ToNode.Refused("session invalid"));
-    } else if (message instanceof ToManager.Heartbeat) {
-      session.lastHeard = loop.now();
-      session.send(new ToNode.HeartbeatHeard(session.id, nextBeat(), session.assignmentsSent()));
+    } else if (message instanceof ToManager.Heartbeat beat) {
+      answer(session, beat);
     } else if (message instanceof ToManager.Report report) {
       session.lastHeard = loop.now();
       report(session, report);
     } else if (message instanceof ToManager.Goodbye goodbye) {
       disconnected(session, goodbye.why().isEmpty() ? SEEKING : goodbye.why());
     }
+  }
+
+  private void answer(Session session, ToManager.Heartbeat beat) {
+    session.lastHeard = loop.now();
+    leases.renew(session.node, timing());
+    session.send(
+        new ToNode.HeartbeatHeard(
+            session.id,
+            nextBeat(),
+            session.assignmentsSent(),
+            failover(),
+            unconfirmed(),
+            beat.sent()));
+    if (beat.closing() && !session.closing) {
+      session.closing = true;
+      write(tx -> markClosing(tx, session));
+    }
+  }
+
+  /** A node that is closing gets no more tasks, but keeps its lease until its own have ended. */
+  private void markClosing(Transaction tx, Session session) {
+    Node node = tx.node(session.node);
+    if (node != null && sessions.get(node.id()) == session && !registering.containsKey(node.id())) {
+      tx.put(node.withStatus(node.status().to(NodeState.DISCONNECTED, CLOSING, tx.now())));
+    }
+  }
+
+  private void leaseExpired(NodeId id) {
+    Session session = sessions.remove(id);
+    if (session != null) {
+      session.expiry.cancel();
+      streams.closed(session, SILENT);
+      session.send(new ToNode.Refused("its lease has expired"));
+    }
+    write(
+        tx -> {
+          Node node = tx.node(id);
+          if (node != null && !leases.isHeldBy(id) && !registering.containsKey(id)) {
+            LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
+            Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
+            tx.put(down);
+            giveUpLater(down);
+          }
+        });
   }
 
   private void register(Peer peer, ToManager.Register register) {
@@ -237,7 +284,9 @@ public final class Dispatcher implements Reconciler {
   private boolean tooOften(NodeId node) {
     ArrayDeque<Instant> recent = registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
     Instant now = loop.now();
-    while (!recent.isEmpty() && !recent.peek().isAfter(now.minus(REGISTRATION_WINDOW))) {
+    FailoverTiming timing = timing();
+    Duration window = timing == null ? REGISTRATION_WINDOW : timing.reconnect();
+    while (!recent.isEmpty() && !recent.peek().isAfter(now.minus(window))) {
       recent.remove();
     }
     if (recent.size() >= MOST_REGISTRATIONS) {
@@ -275,7 +324,9 @@ public final class Dispatcher implements Reconciler {
     }
     session.lastHeard = loop.now();
     watch(session, grace(GRACE_BEATS));
-    session.send(new ToNode.Registered(session.id, nextBeat(), store.term()));
+    leases.renew(session.node, timing());
+    session.send(
+        new ToNode.Registered(session.id, nextBeat(), store.term(), failover(), unconfirmed()));
     View view = store.view();
     List<Assignment> all = new ArrayList<>();
     for (Task task : view.tasksOn(session.node)) {
@@ -292,9 +343,23 @@ public final class Dispatcher implements Reconciler {
     return store.view().cluster().spec().heartbeatPeriod();
   }
 
+  private @Nullable Duration failover() {
+    return store.view().cluster().spec().failover();
+  }
+
+  private @Nullable FailoverTiming timing() {
+    return FailoverTiming.ofNullable(failover());
+  }
+
+  private @Nullable Duration unconfirmed() {
+    return failover() == null ? null : store.unconfirmedFor();
+  }
+
   private Duration nextBeat() {
     Control present = control;
-    return present == null ? period() : present.chance().jitter(period(), HEARTBEAT_JITTER);
+    FailoverTiming timing = timing();
+    Duration period = timing == null ? period() : timing.heartbeat();
+    return present == null ? period : present.chance().jitter(period, HEARTBEAT_JITTER);
   }
 
   private Duration grace(int beats) {
@@ -314,8 +379,8 @@ public final class Dispatcher implements Reconciler {
     Instant now = loop.now();
     Duration silent = Duration.between(session.lastHeard, now);
     Duration grace = grace(GRACE_BEATS);
-    if (silent.isNegative()) {
-      watch(session, grace); // the clock was set back
+    if (silent.isNegative() || leases.isHeldBy(session.node)) {
+      watch(session, grace); // the clock was set back, or the lease decides
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {
@@ -367,8 +432,9 @@ public final class Dispatcher implements Reconciler {
     Control present = control;
     if (present != null) {
       Duration gone = Duration.between(node.status().since(), present.now());
+      FailoverTiming timing = timing();
       present.after(
-          grace(GRACE_BEATS).minus(gone),
+          (timing == null ? grace(GRACE_BEATS) : timing.reconnect()).minus(gone),
           tx -> {
             Node then = tx.node(node.id());
             if (then != null && then.status().equals(node.status())) {
@@ -474,6 +540,7 @@ public final class Dispatcher implements Reconciler {
       session.send(new ToNode.Refused("node not registered"));
     }
     registrations.remove(node.id());
+    leases.renew(node.id(), null);
   }
 
   private void route(
@@ -544,6 +611,9 @@ public final class Dispatcher implements Reconciler {
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
     for (Node node : tx.nodes()) {
+      if (!node.status().isLeaseExpired()) {
+        leases.renew(node.id(), FailoverTiming.of(tx.cluster().spec()));
+      }
       if (node.status().state() == NodeState.DOWN) {
         giveUpLater(node);
       } else {
@@ -570,7 +640,7 @@ public final class Dispatcher implements Reconciler {
 
   private void giveUpUnknown(Transaction tx) {
     for (Node node : tx.nodes()) {
-      if (node.status().state() == NodeState.UNKNOWN) {
+      if (node.status().state() == NodeState.UNKNOWN && !leases.isHeldBy(node.id())) {
         if (tx.isFull()) {
           Objects.requireNonNull(control).after(Duration.ZERO, this::giveUpUnknown);
           return;
@@ -599,6 +669,7 @@ public final class Dispatcher implements Reconciler {
       session.send(new ToNode.Refused("this manager no longer leads the swarm"));
     }
     sessions.clear();
+    leases.end();
     registrations.clear();
     withdrawing.clear();
     unmarked.clear();

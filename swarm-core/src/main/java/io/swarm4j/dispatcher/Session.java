@@ -26,6 +26,10 @@ final class Session {
 
   private long sequence;
   Instant lastHeard;
+
+  /** Whether the node has said that it is ending its tasks. */
+  boolean closing;
+
   Timer expiry = Timer.NONE;
 
   Session(long id, NodeId node, Consumer<ToNode> out, Instant now) {

@@ -1,9 +1,11 @@
 package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.model.internal.FailoverTiming;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a swarm.
@@ -32,6 +34,9 @@ import java.util.Map;
  * @param historyBytes how large that history may become; by default 8 MB
  * @param dataPathPort UDP port on which the kernel's data plane carries overlays between nodes,
  *     1024 to 49151; 0 for {@link #DEFAULT_DATA_PATH_PORT}. It is fixed when the swarm begins
+ * @param failover the time within which the tasks of a node that dies run elsewhere, fenced ones
+ *     and those of the leader too; 2 s to 10 min. It takes the place of {@code heartbeatPeriod} and
+ *     of the time of each {@link DisconnectPolicy.Fence}. Null for Docker's timing
  */
 @RecordBuilder
 public record ClusterSpec(
@@ -52,7 +57,8 @@ public record ClusterSpec(
     boolean rebalance,
     Duration historyAge,
     long historyBytes,
-    @SinceLevel(2) int dataPathPort)
+    @SinceLevel(2) int dataPathPort,
+    @SinceLevel(3) @Nullable Duration failover)
     implements ClusterSpecBuilder.With {
 
   /** The port that is registered for VXLAN. */
@@ -146,6 +152,48 @@ public record ClusterSpec(
         0);
   }
 
+  /** With Docker's timing. */
+  public ClusterSpec(
+      String name,
+      Map<String, String> labels,
+      int taskHistoryLimit,
+      int specHistoryLimit,
+      Duration heartbeatPeriod,
+      Duration orphanAfter,
+      List<Subnet> addressPools,
+      int subnetPrefix,
+      Duration certificateExpiry,
+      double stormLimit,
+      boolean autoLock,
+      Map<String, Long> raftSettings,
+      int replicaLimit,
+      List<Quota> quotas,
+      boolean rebalance,
+      Duration historyAge,
+      long historyBytes,
+      int dataPathPort) {
+    this(
+        name,
+        labels,
+        taskHistoryLimit,
+        specHistoryLimit,
+        heartbeatPeriod,
+        orphanAfter,
+        addressPools,
+        subnetPrefix,
+        certificateExpiry,
+        stormLimit,
+        autoLock,
+        raftSettings,
+        replicaLimit,
+        quotas,
+        rebalance,
+        historyAge,
+        historyBytes,
+        dataPathPort,
+        null);
+  }
+
   public ClusterSpec {
     name = Copies.or(name, ONLY_NAME);
     labels = Copies.map(labels);
@@ -198,6 +246,7 @@ public record ClusterSpec(
           subnetPrefix,
           "from " + pool.prefix() + " to 30");
     }
+    FailoverTiming.check(check, failover);
     check.unique(quotas, quota -> quota.label() + "=" + quota.value(), "quotas").orThrow();
   }
 

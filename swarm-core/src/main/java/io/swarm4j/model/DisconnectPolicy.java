@@ -48,6 +48,9 @@ public sealed interface DisconnectPolicy {
    * that time, the stop grace period and one heartbeat period have passed since the node went down.
    * Each task has a fencing token, {@link Task#generation}, that is higher than all earlier ones. A
    * store can refuse lower tokens, for example those of a machine that was suspended.
+   *
+   * <p>In a swarm with {@link ClusterSpec#failover}, the node's lease takes the place of these
+   * times.
    */
   record Fence(Duration after) implements DisconnectPolicy {
     public Fence {

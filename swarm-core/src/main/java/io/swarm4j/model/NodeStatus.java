@@ -13,6 +13,21 @@ import java.time.Instant;
  */
 public record NodeStatus(NodeState state, String message, String address, Instant since) {
 
+  /** The message of a node that is down, and that the leader has not heard for a whole fence. */
+  private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
+
+  /**
+   * Whether the node runs no fenced task any more, in a swarm with {@link ClusterSpec#failover}.
+   */
+  public boolean isLeaseExpired() {
+    return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);
+  }
+
+  /** The same node, down and without a lease. */
+  public NodeStatus withLeaseExpired(Instant at) {
+    return to(NodeState.DOWN, LEASE_EXPIRED, state == NodeState.DOWN ? since : at);
+  }
+
   /** The same node in another state. */
   public NodeStatus to(NodeState newState, String newMessage, Instant at) {
     return new NodeStatus(newState, newMessage, address, at);

@@ -91,9 +91,8 @@ public final class RestartSupervisor implements Reconciler {
           .forEach(task -> awaited.add(task.id()));
       PendingStarts.ofRemovedNamesakes(tx, service.id(), slot)
           .forEach(task -> awaited.add(task.id()));
-      Node lastNode =
-          tasks.size() == 1 ? null : PendingStarts.nodeOf(tx, tasks.get(tasks.size() - 2));
-      Instant due = newest.meta().createdAt().plus(delay(policy, history, lastNode));
+      Task last = tasks.size() == 1 ? null : tasks.get(tasks.size() - 2);
+      Instant due = newest.meta().createdAt().plus(delay(tx, policy, history, last));
       starts.recall(tx, newest, awaited, due);
     }
   }
@@ -211,10 +210,7 @@ public final class RestartSupervisor implements Reconciler {
     if (old.specVersion() == service.specVersion()) {
       history.restarted(policy, old, now);
     }
-    Instant due =
-        endedWithItsNode(old)
-            ? now
-            : now.plus(delay(policy, history, PendingStarts.nodeOf(tx, old)));
+    Instant due = endedWithItsNode(old) ? now : now.plus(delay(tx, policy, history, old));
     if (earlier != null && earlier.due().isAfter(due)) {
       due = earlier.due();
     }
@@ -346,7 +342,14 @@ public final class RestartSupervisor implements Reconciler {
     return old.state() == TaskState.SHUTDOWN && old.status().reason() instanceof Reason.NodeLost;
   }
 
-  private static Duration delay(RestartPolicy policy, RestartHistory history, @Nullable Node node) {
+  /** A failover time leaves no room for a delay after a task that has not ended by itself. */
+  private static Duration delay(
+      Transaction tx, RestartPolicy policy, RestartHistory history, @Nullable Task old) {
+    if (tx.cluster().spec().failover() != null
+        && (old == null || !RestartHistory.endedByItself(old))) {
+      return Duration.ZERO;
+    }
+    Node node = old == null ? null : PendingStarts.nodeOf(tx, old);
     boolean drained = node != null && node.spec().availability() == Node.Availability.DRAIN;
     return drained
         ? Duration.ZERO

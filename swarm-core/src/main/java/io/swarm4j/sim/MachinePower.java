@@ -4,6 +4,7 @@ import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.ElectionNotice;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
@@ -63,6 +64,16 @@ final class MachinePower {
                 roles.committed(commit);
               }
             });
+    manager
+        .store()
+        .onLeadership(
+            new ElectionNotice(
+                manager.store(),
+                term -> {
+                  if (machine.agent != null) {
+                    machine.agent.leaderElected(term);
+                  }
+                }));
     manager.open();
   }
 

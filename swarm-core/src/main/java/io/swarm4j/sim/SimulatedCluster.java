@@ -3,6 +3,7 @@ package io.swarm4j.sim;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -70,7 +71,8 @@ public final class SimulatedCluster implements AutoCloseable {
     this.ids = new Ids(time.newChance());
     this.network = new SimulatedNetwork(time);
     this.consensus =
-        new SimulatedConsensus(time, network, options.managerNames(), options.fullEntrySize());
+        new SimulatedConsensus(
+            time, network, options.managerNames(), options.fullEntrySize(), this::settings);
     this.machines = new MachineRoom(time, options, this::starting);
     this.balancers = new SimulatedBalancers(network, time.newLoop("balancers"), machines::isUp);
     this.supervision = new Supervision(this, options);
@@ -119,6 +121,11 @@ public final class SimulatedCluster implements AutoCloseable {
     note(machine + " leads");
     machines.members().forEach(roles::follow);
     leaderListeners.forEach(users::execute);
+  }
+
+  private ClusterSpec settings() {
+    View view = view();
+    return view.revision() == 0 ? options.cluster() : view.cluster().spec();
   }
 
   private void starting(String machine, TaskId task) {

@@ -1,6 +1,8 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.sim.SimulatedLog.Proposal;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +40,7 @@ final class SimulatedConsensus {
   private final Chance chance;
   private final SimulatedNetwork network;
   private final int fullEntrySize;
+  private final Supplier<ClusterSpec> settings;
   private final Voters voters;
   private final ArrayDeque<Proposal> inFlight = new ArrayDeque<>();
   private final CommittedItems items = new CommittedItems();
@@ -46,7 +50,12 @@ final class SimulatedConsensus {
   private boolean electionPlanned;
 
   SimulatedConsensus(
-      VirtualTime time, SimulatedNetwork network, List<String> managers, int fullEntrySize) {
+      VirtualTime time,
+      SimulatedNetwork network,
+      List<String> managers,
+      int fullEntrySize,
+      Supplier<ClusterSpec> settings) {
+    this.settings = settings;
     this.time = time;
     this.loop = time.newLoop("consensus");
     this.chance = time.newChance();
@@ -311,7 +320,7 @@ final class SimulatedConsensus {
       electionPlanned = true;
       election =
           loop.schedule(
-              chance.between(LEAST_PATIENCE, MOST_PATIENCE),
+              patience(),
               () -> {
                 electionPlanned = false;
                 if (!isHealthy()) {
@@ -320,6 +329,24 @@ final class SimulatedConsensus {
                 review();
               });
     }
+  }
+
+  /** How long a silent leader stays; with a failover time, up to the worst case of Ratis. */
+  private Duration patience() {
+    FailoverTiming timing = FailoverTiming.of(settings.get());
+    return timing == null
+        ? chance.between(LEAST_PATIENCE, MOST_PATIENCE)
+        : chance.between(timing.electionTimeout(), timing.electionTimeout().multipliedBy(4));
+  }
+
+  /** How long ago a majority last answered a leader, which asks twice in each election timeout. */
+  Duration unconfirmedFor(SimulatedLog log) {
+    if (log == leader && isHealthy()) {
+      log.confirmed = time.elapsed();
+    }
+    FailoverTiming timing = FailoverTiming.of(settings.get());
+    Duration beat = timing == null ? Duration.ZERO : timing.electionTimeout().dividedBy(2);
+    return time.elapsed().minus(log.confirmed).plus(beat);
   }
 
   private boolean isHealthy() {
@@ -376,7 +403,7 @@ final class SimulatedConsensus {
     Duration patience =
         leader != null && network.connects(leader.voter.name, old.voter.name)
             ? network.reliableLatency(leader.voter.name, old.voter.name)
-            : chance.between(LEAST_PATIENCE, MOST_PATIENCE);
+            : patience();
     loop.schedule(
         patience,
         () ->

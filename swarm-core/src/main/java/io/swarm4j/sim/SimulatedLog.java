@@ -5,6 +5,7 @@ import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;
 import io.swarm4j.time.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -16,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedLog implements Log {
   final Voter voter;
   final Loop loop;
+
+  /** When it was last found to lead a majority, as time since the start. */
+  Duration confirmed = Duration.ZERO;
+
   private final SimulatedConsensus consensus;
   private final List<Proposal> unanswered = new ArrayList<>();
   private @Nullable Replica replica;
@@ -104,6 +109,11 @@ final class SimulatedLog implements Log {
   void answer(Proposal proposal) {
     unanswered.remove(proposal);
     proposal.done.complete(null);
+  }
+
+  @Override
+  public Duration unconfirmedFor() {
+    return consensus.unconfirmedFor(this);
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.UnavailableException;
+import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -37,6 +38,15 @@ public interface Log extends AutoCloseable {
    * <p>It bounds how long one turn may take, and what one entry may weigh where it travels.
    */
   int fullEntrySize(State head);
+
+  /**
+   * How long ago this manager sent the latest message that a majority has answered. No later leader
+   * was elected before that moment. Zero for a log whose leader cannot be replaced without knowing.
+   * Does not block.
+   */
+  default Duration unconfirmedFor() {
+    return Duration.ZERO;
+  }
 
   /** Ends the log; what was proposed and not committed fails. Idempotent. */
   @Override

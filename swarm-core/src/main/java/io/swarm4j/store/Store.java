@@ -109,6 +109,11 @@ public final class Store implements AutoCloseable {
     return newestTerm;
   }
 
+  /** How long ago a majority last confirmed that this manager leads: {@link Log#unconfirmedFor}. */
+  public Duration unconfirmedFor() {
+    return log.unconfirmedFor();
+  }
+
   /** Proposals whose fate is not known yet. Loop only. */
   public int inFlight() {
     return inFlight.size();

@@ -4,6 +4,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.State;
@@ -12,6 +13,7 @@ import io.swarm4j.store.seal.Seal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -199,6 +201,15 @@ public final class RaftLog implements ReplicatedLog {
                 LOG.debug("no leadership to give up: {}", failure.getMessage());
               }
             });
+  }
+
+  @Override
+  public Duration unconfirmedFor() {
+    try {
+      return node().unconfirmedFor();
+    } catch (UnavailableException closed) {
+      return Division.NEVER;
+    }
   }
 
   @Override

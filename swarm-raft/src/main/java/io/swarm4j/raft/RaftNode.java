@@ -24,6 +24,7 @@ import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -419,6 +420,13 @@ final class RaftNode implements AutoCloseable {
 
   Optional<String> leader() {
     return division().leader();
+  }
+
+  /** Managers of one JVM are never cut off from each other. */
+  Duration unconfirmedFor() {
+    return options.transport() instanceof RaftTransport.Tcp
+        ? division().unconfirmedFor(commits.followers())
+        : Duration.ZERO;
   }
 
   List<RaftMember> members() {

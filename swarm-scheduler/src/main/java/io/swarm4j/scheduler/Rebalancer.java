@@ -1,6 +1,7 @@
 package io.swarm4j.scheduler;
 
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Rebalancing;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Takeover;
@@ -16,6 +17,7 @@ import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.scheduler.BalancingMoves.Move;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -86,7 +88,9 @@ public final class Rebalancer implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     Rebalancing present = tx.cluster().rebalancing();
     if (present == null || !present.isUnderWay()) {
-      if (tx.cluster().spec().rebalance() && changes.stream().anyMatch(Rebalancer::isNewPlace)) {
+      if (tx.cluster().spec().rebalance()
+          && changes.stream()
+              .anyMatch(change -> isNewPlace(change) || wasPassedOver(change, present))) {
         tx.put(tx.cluster().withRebalancing(Rebalancing.begun(tx.now())));
       }
       end();
@@ -136,6 +140,21 @@ public final class Rebalancer implements Reconciler {
     return change.after() instanceof Node after
         && after.isSchedulable()
         && !(change.before() instanceof Node before && before.isSchedulable());
+  }
+
+  /**
+   * Whether a task is ready now that could not move in the last rebalancing, as it was starting.
+   */
+  private static boolean wasPassedOver(Change change, @Nullable Rebalancing last) {
+    Instant ended = last == null || !last.message().isEmpty() ? null : last.ended();
+    return ended != null
+        && change.before() instanceof Task before
+        && change.after() instanceof Task after
+        && !before.status().isReady()
+        && (before.state() != TaskState.RUNNING
+            || before.status().reason() instanceof Reason.AwaitingHealth)
+        && after.status().isReady()
+        && !after.meta().createdAt().isAfter(ended);
   }
 
   /**

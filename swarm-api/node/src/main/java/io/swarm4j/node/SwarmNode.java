@@ -635,7 +635,8 @@ public final class SwarmNode implements AutoCloseable {
 
   /**
    * Stops this node's tasks and connections; it remains a member. A {@link #join} that is under way
-   * fails. Idempotent, bounded in time.
+   * fails. With {@link SwarmNodeBuilder#failover}, its tasks and then its leadership go to other
+   * nodes first. Idempotent, bounded in time.
    */
   @Override
   public void close() {

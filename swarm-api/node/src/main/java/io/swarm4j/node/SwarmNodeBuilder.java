@@ -10,11 +10,13 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.node.internal.Advertised;
 import io.swarm4j.node.internal.NodeAddresses;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.Places;
+import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.Recovery;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.raft.RaftTiming;
@@ -27,6 +29,7 @@ import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +56,8 @@ public final class SwarmNodeBuilder {
   private @Nullable CertificateIssuer externalAuthority;
   private @Nullable UnlockKey unlockKey;
   private AccessPolicy access = AccessPolicy.OPEN;
-  private Duration electionTimeout = RaftTiming.LAN.electionAfter();
+  private @Nullable Duration electionTimeout;
+  private @Nullable Duration failover;
   private Time time = new RealTime();
 
   SwarmNodeBuilder(Path directory) {
@@ -158,8 +162,9 @@ public final class SwarmNodeBuilder {
 
   /**
    * How long this manager hears nothing of the leader before it stands for election, at least; by
-   * default 1 s. Give all managers the same, well above their longest pause and the round trip
-   * between them. A leader whose process ends is replaced at once, whatever this is.
+   * default 1 s, or a twelfth of {@link #failover}. Give all managers the same, well above their
+   * longest pause and the round trip between them. A leader whose process ends is replaced at once,
+   * whatever this is.
    *
    * @throws io.swarm4j.model.InvalidSpecException unless it is between 100 ms and 1 min
    */
@@ -174,6 +179,49 @@ public final class SwarmNodeBuilder {
         .orThrow();
     electionTimeout = timeout;
     return this;
+  }
+
+  /**
+   * The time within which the tasks of a node that dies run elsewhere, fenced ones and those of the
+   * leader too. Heartbeats, leases and the election timeout follow from it; by default they are
+   * Docker's. With it, {@link SwarmNode#close()} hands tasks and leadership over, and a node that
+   * returns gets its share of the tasks again.
+   *
+   * <p>Give all managers the same value. While they differ, they log a warning and the swarm uses
+   * the longest.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException unless it is between 2 s and 10 min
+   * @see ClusterSpec#failover
+   */
+  public SwarmNodeBuilder failover(Duration time) {
+    FailoverTiming.check(Check.of("SwarmNode").present(time, "failover"), time).orThrow();
+    failover = time.truncatedTo(ChronoUnit.MILLIS);
+    return this;
+  }
+
+  private @Nullable Duration failover() {
+    return failover != null ? failover : cluster.failover();
+  }
+
+  private Duration electionTimeout() {
+    FailoverTiming timing = FailoverTiming.ofNullable(failover());
+    if (timing == null) {
+      return Objects.requireNonNullElse(electionTimeout, RaftTiming.LAN.electionAfter());
+    }
+    Duration longest = timing.electionTimeout();
+    Duration chosen = Objects.requireNonNullElse(electionTimeout, longest);
+    Check.of("SwarmNode")
+        .that(
+            chosen.compareTo(longest) <= 0,
+            "electionTimeout",
+            FailoverTiming.text(chosen),
+            "at most "
+                + FailoverTiming.text(longest)
+                + ", or a failover of "
+                + FailoverTiming.text(timing.failover())
+                + " cannot be kept; leave the election timeout out, or raise failover")
+        .orThrow();
+    return chosen;
   }
 
   /** Whether ingress ports are open on 127.0.0.1, too, while this node leads. */
@@ -245,13 +293,13 @@ public final class SwarmNodeBuilder {
         new NodeAddresses(
             listen, advertise == null ? null : HostPort.parse(advertise, 0), dataAddress),
         factory,
-        engineLabels,
-        cluster,
+        FailoverSettings.announce(engineLabels, failover()),
+        FailoverSettings.apply(cluster, failover()),
         placement,
         publishOnLocalhost,
         externalAuthority,
         access,
-        electionTimeout,
+        electionTimeout(),
         time);
   }
 

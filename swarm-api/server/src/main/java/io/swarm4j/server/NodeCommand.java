@@ -130,6 +130,15 @@ public class NodeCommand implements Callable<Integer> {
               + " 1000). Give all managers the same.")
   private @Nullable Duration electionTimeout;
 
+  @Option(
+      names = "--failover",
+      paramLabel = "TIME",
+      converter = Readers.Failover.class,
+      description =
+          "The time within which the tasks of a dead node run elsewhere, such as 5s (default:"
+              + " Docker's heartbeats).")
+  private @Nullable Duration failover;
+
   @Mixin private MonitorOptions monitor = new MonitorOptions();
 
   @Option(
@@ -228,6 +237,9 @@ public class NodeCommand implements Callable<Integer> {
     }
     if (entry != null && entry.join != null) {
       builder.managers(List.of(entry.join.get(1)));
+    }
+    if (failover != null) {
+      builder.failover(failover);
     }
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);

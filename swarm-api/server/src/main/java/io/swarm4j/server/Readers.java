@@ -4,6 +4,7 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.node.SwarmNode;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,19 @@ final class Readers {
       return text;
     } catch (SwarmException | IllegalArgumentException wrong) {
       throw new TypeConversionException(wrong.getMessage());
+    }
+  }
+
+  /** A failover time, with its unit. */
+  static final class Failover implements ITypeConverter<Duration> {
+    @Override
+    public Duration convert(String text) {
+      Duration time = FailoverTiming.parse(text);
+      if (time == null || !FailoverTiming.isPossible(time)) {
+        throw new TypeConversionException(
+            "expected a time from 2s to 10m, such as 5s or 2500ms, not '" + text + "'");
+      }
+      return time;
     }
   }
 

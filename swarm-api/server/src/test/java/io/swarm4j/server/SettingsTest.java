@@ -65,6 +65,22 @@ class SettingsTest {
         .hasMessageContainingAll("election-timeout", "from 100 to 60000", written);
   }
 
+  @Test
+  void theFailoverTimeIsReadWithItsUnit() throws IOException {
+    ParseResult read = parse(Map.of(), "--config", file("failover = 2500ms").toString());
+
+    assertThat(read.matchedOptionValue("--failover", Duration.ZERO)).hasMillis(2500);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "1s", "1999ms", "11m", "-5s", "99999999999s"})
+  void aFailoverTimeOutOfRangeIsRefused(String written) throws IOException {
+    Path file = file("failover = " + written);
+
+    assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
+        .hasMessageContainingAll("failover", "from 2s to 10m", written);
+  }
+
   private static Path data(Path file) {
     return parse(Map.of(), "--config", file.toString()).matchedOptionValue("--data", Path.of(""));
   }

@@ -4,6 +4,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,18 @@ public sealed interface ToManager {
     }
   }
 
-  /** The node is alive. */
-  record Heartbeat(long session) implements ToManager {}
+  /**
+   * The node is alive.
+   *
+   * @param sent by the node's clock, which the answer repeats; null in a swarm without leases
+   * @param closing whether the node is ending its tasks, and takes no more
+   */
+  record Heartbeat(long session, @Nullable Instant sent, boolean closing) implements ToManager {
+    /** In a swarm without leases. */
+    public Heartbeat(long session) {
+      this(session, null, false);
+    }
+  }
 
   /**
    * How far tasks have come, and how the node has changed; repeated until it is heard.

@@ -2,7 +2,9 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What a manager says to a node. */
 public sealed interface ToNode {
@@ -13,8 +15,22 @@ public sealed interface ToNode {
    * @param session identity of the session, named in all that follows
    * @param heartbeat time until the first heartbeat is due
    * @param term the leader's term in the log; a node that has heard of a later one does not listen
+   * @param failover the swarm's setting, from which the lease follows; null if it has no leases
+   * @param unconfirmed how long ago a majority last confirmed the leader; the lease is that much
+   *     shorter
    */
-  record Registered(long session, Duration heartbeat, long term) implements ToNode {}
+  record Registered(
+      long session,
+      Duration heartbeat,
+      long term,
+      @Nullable Duration failover,
+      @Nullable Duration unconfirmed)
+      implements ToNode {
+    /** In a swarm without leases. */
+    public Registered(long session, Duration heartbeat, long term) {
+      this(session, heartbeat, term, null, null);
+    }
+  }
 
   /** The session is not, or no longer, valid; the node shall register anew after a while. */
   record Refused(String why) implements ToNode {}
@@ -25,8 +41,23 @@ public sealed interface ToNode {
    * @param next time until the next one is due
    * @param assignments how many {@link Assignments} the manager has sent in this session before; a
    *     node that has got fewer has missed something and must register anew
+   * @param failover as in {@link Registered}
+   * @param unconfirmed as in {@link Registered}
+   * @param sent what the heartbeat said of itself
    */
-  record HeartbeatHeard(long session, Duration next, long assignments) implements ToNode {}
+  record HeartbeatHeard(
+      long session,
+      Duration next,
+      long assignments,
+      @Nullable Duration failover,
+      @Nullable Duration unconfirmed,
+      @Nullable Instant sent)
+      implements ToNode {
+    /** In a swarm without leases. */
+    public HeartbeatHeard(long session, Duration next, long assignments) {
+      this(session, next, assignments, null, null, null);
+    }
+  }
 
   /** A report is committed and need not be repeated. */
   record ReportHeard(long session, long sequence) implements ToNode {}

@@ -28,6 +28,7 @@ import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.forwarding.GrpcLeaderLink;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
 import io.swarm4j.node.internal.forwarding.ReadBarrier;
+import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.PeerSearch;
@@ -102,6 +103,7 @@ public final class ManagerPart implements AutoCloseable {
   private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
 
   private volatile HostPort address;
+  private String warned = ""; // of the manager's loop
 
   /**
    * Puts the parts together; {@link #open} lets them begin.
@@ -136,6 +138,7 @@ public final class ManagerPart implements AutoCloseable {
         List.of(
             new ManagerRoster(this::observe),
             new RoleChanges(group::remove),
+            new FailoverSettings(),
             new RootChange(this::askToRenew));
     assembly =
         resources.own(
@@ -379,8 +382,26 @@ public final class ManagerPart implements AutoCloseable {
   private void learnPeers() {
     view().nodes().forEach(this::learnPeer);
     autolock.look();
+    warnOfSettings();
     toSelf.accept(new FromManager.ManagersAre(JoinService.managers(view())));
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
+  }
+
+  private void warnOfSettings() {
+    String warning = FailoverSettings.warning(view());
+    if (!warning.isEmpty() && !warning.equals(warned)) {
+      LOG.warn("{}", warning);
+    }
+    warned = warning;
+  }
+
+  /** Has another manager lead, in a swarm with a failover time. Blocks, within bounds. */
+  void handOver() {
+    if (manager.isLeading()
+        && view().revision() > 0
+        && view().cluster().spec().failover() != null) {
+      group.handOver(view());
+    }
   }
 
   private void learnPeer(Node node) {

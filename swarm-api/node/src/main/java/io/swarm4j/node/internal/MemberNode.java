@@ -7,6 +7,7 @@ import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.ElectionNotice;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
@@ -50,6 +51,7 @@ import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
 import io.swarm4j.store.FollowedState;
+import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -285,6 +287,8 @@ public final class MemberNode implements AutoCloseable {
     ManagerPart part =
         new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::hear);
     group.askForKeysBy(calls);
+    Store store = part.manager().store();
+    store.onLeadership(new ElectionNotice(store, agent::leaderElected));
     try {
       part.listen(connections, client, known);
       part.open();
@@ -632,6 +636,10 @@ public final class MemberNode implements AutoCloseable {
   public void close(Duration limit) {
     closed = true;
     endTasks(limit);
+    ManagerPart part = manager;
+    if (part != null) {
+      part.handOver();
+    }
     stopManaging();
     resources.close();
   }

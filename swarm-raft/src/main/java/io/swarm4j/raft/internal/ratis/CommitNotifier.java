@@ -77,6 +77,11 @@ public final class CommitNotifier implements AutoCloseable {
     }
   }
 
+  /** What the leader knows of each of its followers; empty unless this member leads. */
+  public List<FollowerInfo> followers() {
+    return appenders.stream().filter(LogAppender::isRunning).map(LogAppender::getFollower).toList();
+  }
+
   private void look() {
     scheduled.set(false);
     for (LogAppender appender : appenders) {

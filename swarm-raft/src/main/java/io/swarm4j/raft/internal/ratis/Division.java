@@ -1,7 +1,11 @@
 package io.swarm4j.raft.internal.ratis;
 
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -14,7 +18,9 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
@@ -28,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *     them to another first
  */
 public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol requests) {
+
+  /** For how long a member is unconfirmed that does not lead: longer than every lease. */
+  public static final Duration NEVER = Duration.ofDays(1);
 
   public static Division of(RaftServer.Division ratis) {
     if (ratis instanceof RaftClientAsynchronousProtocol requests) {
@@ -105,6 +114,35 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
         .map(RaftPeerId::toString)
         .sorted()
         .toList();
+  }
+
+  /**
+   * How long ago this leader sent the latest entries or heartbeat that a majority has answered;
+   * during a change of members, a majority of the former ones too. What counts is the time of the
+   * request: an answer may have waited while this process was suspended.
+   */
+  public Duration unconfirmedFor(List<FollowerInfo> followers) {
+    Map<RaftPeerId, Long> millis = new HashMap<>();
+    followers.forEach(
+        each ->
+            millis.put(each.getId(), each.getLastRespondedAppendEntriesSendTime().elapsedTimeMs()));
+    if (isLeader()) {
+      millis.put(ratis.getId(), 0L);
+    }
+    RaftConfiguration members = ratis.getRaftConf();
+    return Duration.ofMillis(
+        Math.max(
+            ofMajority(members.getCurrentPeers(), millis),
+            ofMajority(members.getPreviousPeers(), millis)));
+  }
+
+  private static long ofMajority(Collection<RaftPeer> members, Map<RaftPeerId, Long> millis) {
+    return members.stream()
+        .mapToLong(member -> millis.getOrDefault(member.getId(), NEVER.toMillis()))
+        .sorted()
+        .skip(members.size() / 2)
+        .findFirst()
+        .orElse(0);
   }
 
   /** This member, and those that it has heard of within that time. */

@@ -3,6 +3,7 @@ package io.swarm4j.node.internal.membership;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
@@ -25,6 +26,7 @@ import io.swarm4j.raft.RaftOptionsBuilder;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RaftTransport;
 import io.swarm4j.store.Log;
+import io.swarm4j.store.State;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
@@ -45,11 +47,17 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A manager's membership in the Raft group, and the addresses of its peers. */
 public final class ManagerGroup {
+  private static final Logger LOG = LoggerFactory.getLogger(ManagerGroup.class);
   private static final int FIRST_PORT = 20_000;
   private static final int PORTS = 10_000;
   private static final int TRIES = 100;
@@ -272,6 +280,32 @@ public final class ManagerGroup {
         .filter(RaftMember::reachable)
         .map(member -> NodeId.parse(member.id()))
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * Hands leadership to a manager that answers and is not closing itself, if there is one.
+   * Otherwise the others elect a leader once this one's port has closed. Blocks for a second at
+   * most.
+   */
+  public void handOver(State state) {
+    try {
+      Optional<RaftMember> successor =
+          log.members().stream()
+              .filter(member -> member.reachable() && !member.leader())
+              .filter(member -> isReady(state.node(NodeId.parse(member.id()))))
+              .findFirst();
+      if (successor.isPresent()) {
+        log.transferLeadership(successor.get().id()).toCompletableFuture().get(1, TimeUnit.SECONDS);
+      }
+    } catch (ExecutionException | TimeoutException | UnavailableException refused) {
+      LOG.info("no other manager has taken over leadership: {}", refused.toString());
+    } catch (InterruptedException hurry) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean isReady(@Nullable Node node) {
+    return node != null && node.status().state() == Node.NodeState.READY;
   }
 
   /** Learns where a manager's share is found; returns whether that is news. Does not block. */

@@ -80,6 +80,14 @@ public final class KnownManagers {
     leader = address;
   }
 
+  /** A manager has left this node without an answer: another one is asked next. */
+  synchronized void isSilent(String address) {
+    tried.add(address);
+    if (address.equals(leader)) {
+      leader = null;
+    }
+  }
+
   /** All of them, the presumed leader first. */
   public synchronized List<HostPort> all() {
     List<String> ordered = new ArrayList<>();

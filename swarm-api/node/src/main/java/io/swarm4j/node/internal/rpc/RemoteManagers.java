@@ -58,6 +58,7 @@ public final class RemoteManagers implements Managers {
     private final AtomicBoolean ended = new AtomicBoolean();
     private final ArrayDeque<ToManager> waiting = new ArrayDeque<>();
     private volatile Versions versions = Versions.FIRST;
+    private volatile boolean unanswered;
 
     Connection(
         HostPort address, ManagedChannel channel, Consumer<ToNode> receiver, Runnable closed) {
@@ -76,6 +77,9 @@ public final class RemoteManagers implements Managers {
     @Override
     public void send(ToManager message) {
       ToManager understood = versions.understood(ToManager.class, message);
+      if (message instanceof ToManager.Heartbeat || message instanceof ToManager.Register) {
+        unanswered = true;
+      }
       if (understood != null) {
         synchronized (waiting) {
           waiting.add(understood);
@@ -105,6 +109,7 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public void onMessage(FromManager message) {
+      unanswered = false;
       if (message instanceof FromManager.Says says) {
         if (says.message() instanceof ToNode.Registered) {
           known.reached(address.toString());
@@ -144,6 +149,9 @@ public final class RemoteManagers implements Managers {
     @Override
     public void close() {
       if (ended.compareAndSet(false, true)) {
+        if (unanswered) {
+          known.isSilent(address.toString());
+        }
         synchronized (waiting) {
           while (!waiting.isEmpty() && call.isReady()) { // a last word
             call.sendMessage(waiting.remove());

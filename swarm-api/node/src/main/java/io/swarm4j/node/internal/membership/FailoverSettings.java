@@ -1,0 +1,137 @@
+package io.swarm4j.node.internal.membership;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the swarm's failover time at the longest that one of its managers was started with: that
+ * one's election timeout would break a shorter promise. A swarm without one gets it once all
+ * managers have one, so a rolling restart introduces or changes it.
+ */
+public final class FailoverSettings implements Reconciler {
+  /** The engine label in which a node announces its setting. */
+  private static final String LABEL = "swarm4j.failover";
+
+  private static final int LEVEL = 3;
+
+  /** The engine labels of a node with this setting. */
+  public static Map<String, String> announce(
+      Map<String, String> labels, @Nullable Duration failover) {
+    Map<String, String> all = new HashMap<>(labels);
+    if (failover != null) {
+      all.put(LABEL, FailoverTiming.text(failover));
+    }
+    return all;
+  }
+
+  /** A swarm that gets its first failover time also gives nodes that return their share again. */
+  public static ClusterSpec apply(ClusterSpec spec, @Nullable Duration failover) {
+    return failover == null
+        ? spec
+        : spec.withFailover(failover).withRebalance(spec.rebalance() || spec.failover() == null);
+  }
+
+  /** What to tell an operator about nodes whose settings differ; empty if all agree. */
+  public static String warning(State state) {
+    if (state.revision() == 0) {
+      return "";
+    }
+    Duration present = state.cluster().spec().failover();
+    List<Node> concerned =
+        state.nodes().stream()
+            .filter(
+                node ->
+                    settingOf(node) != null
+                        || (isManager(node) && node.status().state() == NodeState.READY))
+            .toList();
+    if (concerned.stream().allMatch(node -> Objects.equals(settingOf(node), present))) {
+      return "";
+    }
+    return "the nodes differ in their setting failover ("
+        + concerned.stream()
+            .map(node -> node.hostname() + ": " + text(settingOf(node)))
+            .sorted()
+            .collect(Collectors.joining(", "))
+        + "); the swarm uses "
+        + text(present)
+        + ". Start all managers with the same value";
+  }
+
+  private static String text(@Nullable Duration failover) {
+    return failover == null ? "none" : FailoverTiming.text(failover);
+  }
+
+  private static boolean isManager(Node node) {
+    return node.role() == NodeRole.MANAGER;
+  }
+
+  /** Null also for a label that no node of this library has written. */
+  private static @Nullable Duration settingOf(Node node) {
+    String text = node.description().engineLabels().get(LABEL);
+    Duration setting = text == null ? null : FailoverTiming.parse(text);
+    return setting != null && FailoverTiming.isPossible(setting) ? setting : null;
+  }
+
+  @Override
+  public void begin(Control control, Transaction tx) {
+    follow(tx);
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    if (changes.stream().anyMatch(FailoverSettings::matters)) {
+      follow(tx);
+    }
+  }
+
+  private static boolean matters(Change change) {
+    return change.latest() instanceof Cluster
+        || (change.before() instanceof Node before && isManager(before))
+        || (change.after() instanceof Node after && isManager(after));
+  }
+
+  private static void follow(Transaction tx) {
+    List<Node> managers = tx.nodes().stream().filter(FailoverSettings::isManager).toList();
+    List<Duration> settings =
+        managers.stream().map(FailoverSettings::settingOf).filter(Objects::nonNull).toList();
+    if (settings.isEmpty()) {
+      return;
+    }
+    Cluster cluster = tx.cluster();
+    Duration longest = settings.stream().max(Comparator.naturalOrder()).orElseThrow();
+    boolean possible =
+        cluster.spec().failover() != null
+            || (settings.size() == managers.size()
+                && (cluster.featureLevel() >= LEVEL
+                    || FeatureLevel.lagging(tx.nodes(), LEVEL).isEmpty()));
+    if (possible && !longest.equals(cluster.spec().failover())) {
+      tx.put(
+          cluster
+              .withFeatureLevel(Math.max(LEVEL, cluster.featureLevel()))
+              .withSpec(apply(cluster.spec(), longest)));
+    }
+  }
+
+  @Override
+  public void end() {
+    // it keeps nothing
+  }
+}

@@ -1,0 +1,69 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's permission to run fenced tasks, in a swarm with a failover time. Each answer of the
+ * leader renews it. For use on the agent's loop only.
+ */
+final class NodeLease {
+  private final Loop loop;
+  private final Consumer<FailoverTiming> expired;
+  private @Nullable FailoverTiming timing;
+  private Instant end = Instant.MIN;
+  private Timer timer = Timer.NONE;
+
+  /** Tells {@code expired} when the fenced tasks have to end. */
+  NodeLease(Loop loop, Consumer<FailoverTiming> expired) {
+    this.loop = loop;
+    this.expired = expired;
+  }
+
+  /** The swarm's timing as the leader last told it; null if it has no leases. */
+  @Nullable FailoverTiming timing() {
+    return timing;
+  }
+
+  /**
+   * The leader has answered.
+   *
+   * @param failover null if the swarm has no leases
+   * @param unconfirmed for how long it may have been replaced without knowing
+   * @param sent when this node sent what was answered
+   */
+  void renew(@Nullable Duration failover, @Nullable Duration unconfirmed, Instant sent) {
+    FailoverTiming told = FailoverTiming.ofNullable(failover);
+    Instant now = loop.now();
+    if (told != null && timing != null && sent.isAfter(now)) {
+      return; // the clock was set back, so the age of the answer is unknown
+    }
+    timing = told;
+    timer.cancel();
+    if (told != null) {
+      end = sent.plus(told.lease()).minus(unconfirmed == null ? Duration.ZERO : unconfirmed);
+      timer =
+          loop.schedule(
+              end.isAfter(now) ? Duration.between(now, end) : Duration.ZERO, () -> expire(told));
+    }
+  }
+
+  private void expire(FailoverTiming told) {
+    end = Instant.MIN;
+    expired.accept(told);
+  }
+
+  /** Whether no fenced task may start now. */
+  boolean isExpired() {
+    return timing != null && !loop.now().isBefore(end);
+  }
+
+  void close() {
+    timer.cancel();
+  }
+}

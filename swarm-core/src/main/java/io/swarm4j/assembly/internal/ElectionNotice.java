@@ -1,0 +1,30 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.store.Store;
+import java.util.function.LongConsumer;
+
+/**
+ * Tells the agent of a manager's node of each new leader, in a swarm with a failover time. The
+ * manager knows of it first, and the agent has to register before its lease expires.
+ *
+ * @param agent gets the leader's term
+ */
+public record ElectionNotice(Store store, LongConsumer agent) implements Store.Leadership {
+
+  @Override
+  public void gained() {
+    termBegan();
+  }
+
+  @Override
+  public void lost() {
+    // the dispatcher ends its sessions
+  }
+
+  @Override
+  public void termBegan() {
+    if (store.view().revision() > 0 && store.view().cluster().spec().failover() != null) {
+      agent.accept(store.term());
+    }
+  }
+}
