@@ -124,7 +124,8 @@
 
     <output.directory>target</output.directory>
     <skipTests>false</skipTests>
-    <surefire.argLine>-Xmx1g</surefire.argLine>
+    <!-- Tests are short: the optimizing compiler and a concurrent collector cost them more than they bring. -->
+    <surefire.argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1</surefire.argLine>
     <!-- The JVMs that share a module's test classes. -->
     <surefire.forkCount>2</surefire.forkCount>
     <!-- The tiers of tests, as expressions of JUnit tags: see CONTRIBUTING.md. -->
