@@ -2,6 +2,9 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Reason;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Java tasks whose first run of each service ignores interrupts, as in a blocking read. */
 @Tag("slow")
@@ -193,11 +197,23 @@ class LingeringTasksTest {
   }
 
   @Test
-  void closeDoesNotWaitForTheThread() {
+  void closeDoesNotWaitForTheThreadAndNamesIt() {
     first(fenced("stuck", false));
-
-    swarm.close(Duration.ofHours(1));
+    Logger logger = (Logger) LoggerFactory.getLogger("io.swarm4j.agent.jvm");
+    ListAppender<ILoggingEvent> logged = new ListAppender<>();
+    logged.start();
+    logger.addAppender(logged);
+    try {
+      swarm.close(Duration.ofHours(1));
+    } finally {
+      logger.detachAppender(logged);
+    }
 
     assertThat(inside).containsOnly("stuck");
+    assertThat(logged.list)
+        .map(ILoggingEvent::getFormattedMessage)
+        .anySatisfy(
+            line ->
+                assertThat(line).contains("left behind", "w1-stuck.1", "acquireUninterruptibly"));
   }
 }
