@@ -12,13 +12,26 @@ import java.util.List;
  * @param starting tasks that are starting
  * @param unhealthy tasks with too many failed health checks in a row
  * @param ports published ports, and ports of its virtual addresses, that are not open
+ * @param outdated those of the ready tasks that run an earlier spec
  */
 public record ServiceHealth(
-    int wanted, int running, int ready, int starting, int unhealthy, List<PortProblem> ports) {
+    int wanted,
+    int running,
+    int ready,
+    int starting,
+    int unhealthy,
+    List<PortProblem> ports,
+    int outdated) {
 
   /** Copies the list. */
   public ServiceHealth {
     ports = List.copyOf(ports);
+  }
+
+  /** With no outdated task. */
+  public ServiceHealth(
+      int wanted, int running, int ready, int starting, int unhealthy, List<PortProblem> ports) {
+    this(wanted, running, ready, starting, unhealthy, ports, 0);
   }
 
   /** With all ports open. */
@@ -26,8 +39,8 @@ public record ServiceHealth(
     this(wanted, running, ready, starting, unhealthy, List.of());
   }
 
-  /** Whether as many tasks as wanted are ready, and all its ports are open. */
+  /** Whether as many tasks of the present spec as wanted are ready, and all its ports are open. */
   public boolean isComplete() {
-    return ready >= wanted && ports.isEmpty();
+    return ready - outdated >= wanted && ports.isEmpty();
   }
 }

@@ -274,21 +274,22 @@ public record Convergences(
   public ServiceHealth health(Service service) {
     int running = 0;
     int ready = 0;
+    int outdated = 0;
     int starting = 0;
     int unhealthy = 0;
     for (Task task : view.tasksOf(service.id())) {
       TaskHealth health = task.status().health();
       if (task.isDesiredAlive() && !task.state().isTerminal()) {
         running += task.state() == TaskState.RUNNING ? 1 : 0;
-        ready +=
-            Tally.serves(view, task) && !Tally.isInCrashLoop(view, service, task.slot(), now)
-                ? 1
-                : 0;
+        if (Tally.serves(view, task) && !Tally.isInCrashLoop(view, service, task.slot(), now)) {
+          ready++;
+          outdated += Tally.runs(view, service, task) ? 0 : 1;
+        }
         starting += task.state().isBefore(TaskState.RUNNING) ? 1 : 0;
         unhealthy += health != null && health.state() == TaskHealth.State.UNHEALTHY ? 1 : 0;
       }
     }
     return new ServiceHealth(
-        Tally.wanted(view, service), running, ready, starting, unhealthy, ports);
+        Tally.wanted(view, service), running, ready, starting, unhealthy, ports, outdated);
   }
 }
