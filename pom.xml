@@ -810,7 +810,7 @@
       <id>integration</id>
       <properties>
         <groups>integration</groups>
-        <!-- Nodes of one name share their folder of secrets in /dev/shm, even if their engines differ. -->
+        <!-- Each has engines and nodes of its own, which take the whole machine. -->
         <surefire.forkCount>1</surefire.forkCount>
         <excludedGroups>flaky</excludedGroups>
       </properties>

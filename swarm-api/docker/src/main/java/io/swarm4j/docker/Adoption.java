@@ -40,6 +40,9 @@ final class Adoption {
     Set<TaskId> kept = new HashSet<>(runtime.tasks());
     for (Container found : runtime.onEngine().all()) {
       TaskId task = runtime.onEngine().task(found).orElse(null);
+      if (task != null && found.getMounts() != null) {
+        runtime.files().found(task, sources(found));
+      }
       if (task == null) {
         Optional.ofNullable(GuestLabels.task(found.getLabels()))
             .ifPresent(each -> takeGuest(each, null));
@@ -59,8 +62,17 @@ final class Adoption {
           .added(found -> runtime.onEngine().task(found).isPresent())
           .forEach(this::takeGuest);
     }
-    runtime.files().deleteAllBut(kept);
     return this;
+  }
+
+  private static List<String> sources(Container found) {
+    return found.getMounts().stream().map(each -> String.valueOf(each.getSource())).toList();
+  }
+
+  /** Comes after the removals: a network stays while a container is on it. */
+  private boolean cleanUp() {
+    runtime.cleanup().keepOnly(runtime.tasks());
+    return true;
   }
 
   private void takeGuest(TaskId task, @Nullable String addedTo) {
@@ -74,8 +86,9 @@ final class Adoption {
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new);
     return CompletableFuture.allOf(all)
+        .thenCompose(tried -> runtime.work().call(this::cleanUp))
         .thenApply(
-            tried ->
+            clean ->
                 Stream.<io.swarm4j.agent.Container>concat(
                         adopted.values().stream(), guests.values().stream())
                     .toList());

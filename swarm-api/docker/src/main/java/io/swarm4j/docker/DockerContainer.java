@@ -92,6 +92,7 @@ final class DockerContainer extends SteppedContainer {
     this.context = context;
     this.probes = new ContainerProbes(runtime, context, this::knownId, () -> address);
     exit().whenComplete((exit, failure) -> readable.complete(Optional.empty()));
+    exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
   }
 
   /** Of a container that was found, running or ended by itself. */
@@ -108,6 +109,13 @@ final class DockerContainer extends SteppedContainer {
         status(found, List.of())
             .withPayloads(ContainerLabels.payloads(labels == null ? Map.of() : labels)));
     look(found);
+  }
+
+  /** A task that never starts stays in the history, but its secrets need not. */
+  private void forgetFilesIf(boolean neverStarts) {
+    if (neverStarts) {
+      runtime.work().execute(() -> runtime.cleanup().ended(task()));
+    }
   }
 
   private TaskContext fresh() {
@@ -155,9 +163,15 @@ final class DockerContainer extends SteppedContainer {
       return; // no caller waits for it
     }
     creating = true;
-    String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
-    id = made;
-    runtime.created(made, this);
+    try {
+      String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
+      id = made;
+      runtime.created(made, this);
+    } finally {
+      if (id == null || abandoned) {
+        runtime.cleanup().ended(task());
+      }
+    }
   }
 
   @Override
@@ -361,7 +375,7 @@ final class DockerContainer extends SteppedContainer {
     if (code == null || code == KILLED || exclusive || !askedToEnd) {
       look();
     } else if (ended.compareAndSet(false, true)) {
-      runtime.ended(this);
+      runtime.cleanup().ended(task());
       hasEnded(new Exit(code, false, ""));
     }
   }
@@ -406,7 +420,7 @@ final class DockerContainer extends SteppedContainer {
       }
       Exit exit = runtime.ends().of(found, image);
       if (ended.compareAndSet(false, true)) {
-        runtime.ended(this);
+        runtime.cleanup().ended(task());
         hasEnded(exit);
       }
     } else if (state.getHealth() != null) {
@@ -417,7 +431,7 @@ final class DockerContainer extends SteppedContainer {
   /** Another client has removed the container: how it ended is not known. */
   void gone() {
     if (ended.compareAndSet(false, true)) {
-      runtime.ended(this);
+      runtime.cleanup().ended(task());
       hasEnded(new Exit(137, false, "the container was removed from the engine"));
     }
   }

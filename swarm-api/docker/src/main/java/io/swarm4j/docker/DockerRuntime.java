@@ -59,6 +59,7 @@ public final class DockerRuntime implements Runtime {
   private final EngineImages images;
   private final TaskFiles files;
   private final ContainerNetworking networking;
+  private final TaskCleanup cleanup;
   private final EngineContainers onEngine;
   private final ContainerEnds ends;
   private final AdmissionPolicy admission;
@@ -84,13 +85,14 @@ public final class DockerRuntime implements Runtime {
     this.owner = builder.owner;
     this.engine = engine;
     this.images = new EngineImages(engine, builder.time, builder.pull, builder.credentials);
-    this.files = new TaskFiles(engine.address(), owner);
+    this.description = new EngineDescription(engine);
+    this.files = new TaskFiles(engine.address(), description.identity(), owner);
     this.networking = builder.networking.apply(engine);
+    this.cleanup = new TaskCleanup(files, networking);
     this.admission = builder.admission;
     this.onEngine =
         new EngineContainers(owner, engine, files, networking, builder.logDriver, builder.socket);
     this.callbacks = Map.copyOf(builder.callbacks);
-    this.description = new EngineDescription(engine);
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
     this.work = new BlockingWork(builder.time, "swarm-docker-work", loop);
@@ -325,23 +327,21 @@ public final class DockerRuntime implements Runtime {
     return containers.tasks();
   }
 
-  /** A task is used once: what it was given is not needed after its end. */
-  void ended(DockerContainer container) {
-    files.delete(container.task());
+  TaskCleanup cleanup() {
+    return cleanup;
   }
 
   void removed(DockerContainer container, @Nullable String id) {
     if (id != null) {
       byId.remove(id);
     }
-    files.delete(container.task());
-    networking.detach(container.task());
+    cleanup.removed(container.task());
     containers.remove(container);
   }
 
   void removed(GuestContainer guest) {
     guests.remove(guest.task());
-    networking.detach(guest.task());
+    cleanup.removed(guest.task());
   }
 
   // --- end ---------------------------------------------------------------------------------------
@@ -373,7 +373,7 @@ public final class DockerRuntime implements Runtime {
     work.close();
     loop.close();
     engine.close();
-    files.close();
+    cleanup.close();
   }
 
   /** Options of a Docker runtime. */

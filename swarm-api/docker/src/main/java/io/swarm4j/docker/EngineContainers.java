@@ -120,14 +120,12 @@ final class EngineContainers {
       if (EngineFailures.isOutage(failure)) {
         throw failure;
       }
-      files.delete(task.task().id());
       throw EngineFailures.startFailed(failure);
     }
     try {
       networks.endpoints().stream().skip(atOnce).forEach(endpoint -> connect(id, endpoint));
     } catch (RuntimeException failure) {
       if (!EngineFailures.isOutage(failure)) {
-        files.delete(task.task().id());
         removeIfPossible(id, failure);
       }
       throw failure;

@@ -20,6 +20,15 @@ import java.util.TreeSet;
 final class EngineDescription {
   private final EngineConnection engine;
   private volatile NodeDescription latest;
+  private volatile Identity identity = new Identity("", "");
+
+  /**
+   * What tells the engines of one machine apart, by whichever socket they are reached.
+   *
+   * @param id which engines that read the same configuration folder share
+   * @param root its data directory, which engines in containers share
+   */
+  record Identity(String id, String root) {}
 
   EngineDescription(EngineConnection engine) {
     this.engine = engine;
@@ -28,6 +37,10 @@ final class EngineDescription {
 
   NodeDescription latest() {
     return latest;
+  }
+
+  Identity identity() {
+    return identity;
   }
 
   /** Asks anew. Blocks. */
@@ -48,6 +61,7 @@ final class EngineDescription {
               answer.status(),
               info.path("message").asText("")));
     }
+    identity = new Identity(info.path("ID").asText(""), info.path("DockerRootDir").asText(""));
     return new NodeDescription(
             info.path("Name").asText(""),
             new Platform(

@@ -1,6 +1,7 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Network;
 import com.github.dockerjava.api.model.Network.Ipam;
 import io.swarm4j.model.Ip;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,25 @@ final class EngineNetworks {
       create(name, overlay, options);
     }
     return missing;
+  }
+
+  /** The names of those that no container is on, not even one that is stopped. */
+  Set<String> empty() {
+    Set<String> names = new TreeSet<>();
+    engine
+        .calls()
+        .listNetworksCmd()
+        .withFilter("label", List.of(KernelDocker.NETWORK_LABEL + "=network"))
+        .exec()
+        .forEach(each -> names.add(each.getName()));
+    if (!names.isEmpty()) {
+      for (Container each : engine.calls().listContainersCmd().withShowAll(true).exec()) {
+        if (each.getNetworkSettings() != null) {
+          names.removeAll(each.getNetworkSettings().getNetworks().keySet());
+        }
+      }
+    }
+    return names;
   }
 
   /** Whether it is gone: it stays while the engine uses it, or does not answer. */

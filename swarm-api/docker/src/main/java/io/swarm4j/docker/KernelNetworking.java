@@ -103,6 +103,7 @@ final class KernelNetworking implements ContainerNetworking {
 
   private synchronized void provide(TaskId task, String name, Overlay overlay, int mtu) {
     used.computeIfAbsent(task, id -> new TreeSet<>()).add(name);
+    removeUnused(); // one of them may still have this subnet
     try {
       if (networks.provide(name, overlay, mtu)) {
         await(node.thenCompose(KernelNode::restoreBridges), "the bridge of " + name);
@@ -155,6 +156,16 @@ final class KernelNetworking implements ContainerNetworking {
   public synchronized void detach(TaskId task) {
     node.thenAccept(present -> present.ended(task));
     unused.addAll(Objects.requireNonNullElse(used.remove(task), Set.of()));
+    removeUnused();
+  }
+
+  /** Removes the networks that an earlier life left without a container. Blocks. */
+  synchronized void removeAbandoned() {
+    unused.addAll(networks.empty());
+    removeUnused();
+  }
+
+  private void removeUnused() {
     used.values().forEach(unused::removeAll);
     if (unused.removeIf(networks::remove)) { // what stays is tried with the next task
       node.thenAccept(KernelNode::restoreBridges);

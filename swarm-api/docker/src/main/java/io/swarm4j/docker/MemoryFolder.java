@@ -20,8 +20,9 @@ final class MemoryFolder {
     return engine.isLocal() && Files.isDirectory(MEMORY);
   }
 
-  static Path of(String purpose, String owner) {
-    byte[] name = owner.getBytes(StandardCharsets.UTF_8);
+  /** The folder that belongs to all these names together. */
+  static Path of(String purpose, String... names) {
+    byte[] name = String.join("\n", names).getBytes(StandardCharsets.UTF_8);
     return MEMORY.resolve("swarm4j-" + purpose + "-" + UUID.nameUUIDFromBytes(name));
   }
 

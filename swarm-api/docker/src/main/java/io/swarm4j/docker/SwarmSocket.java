@@ -1,7 +1,7 @@
 package io.swarm4j.docker;
 
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.seal.FileErrors;
@@ -25,26 +25,31 @@ import org.slf4j.LoggerFactory;
  */
 public final class SwarmSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSocket.class);
+  private static final String NAME = "docker.sock";
   private static final int PATIENCE_SECONDS = 30;
 
   private final Path ofEngine;
   private final Path folder;
+
+  /** Where 0.2.0 has it. */
+  private final Path former;
+
   private final CountDownLatch served = new CountDownLatch(1);
 
-  private SwarmSocket(Path ofEngine, Path folder) {
+  private SwarmSocket(Path ofEngine, String owner) {
     this.ofEngine = ofEngine;
-    this.folder = folder;
+    this.folder = MemoryFolder.of("socket", owner, ofEngine.toString());
+    this.former = MemoryFolder.of("socket", owner).resolve(NAME);
   }
 
   /**
    * That of a node; none if its engine is on another machine. Nothing is made yet.
    *
-   * @param owner a name of the node that no other on this machine has, the same in its next life
+   * @param owner a name of the node that no other on this engine has, the same in its next life
    */
   public static Optional<SwarmSocket> of(EngineAddress engine, String owner) {
     return MemoryFolder.isPossible(engine)
-        ? Optional.of(
-            new SwarmSocket(Path.of(engine.uri().getPath()), MemoryFolder.of("socket", owner)))
+        ? Optional.of(new SwarmSocket(Path.of(engine.uri().getPath()), owner))
         : Optional.empty();
   }
 
@@ -56,6 +61,7 @@ public final class SwarmSocket implements AutoCloseable {
   public Path path() {
     try {
       MemoryFolder.create(folder);
+      OwnedFolders.claim(folder, ofEngine);
       return file();
     } catch (IOException failed) {
       throw new UnavailableException(
@@ -68,7 +74,7 @@ public final class SwarmSocket implements AutoCloseable {
   }
 
   Path file() {
-    return folder.resolve("docker.sock");
+    return folder.resolve(NAME);
   }
 
   /** Lets tasks start that wait for it. Those may use it who could use the engine's socket. */
@@ -124,14 +130,15 @@ public final class SwarmSocket implements AutoCloseable {
   boolean isMountedBy(InspectContainerResponse container) {
     return container.getMounts() != null
         && container.getMounts().stream()
-            .anyMatch(mount -> file().toString().equals(mount.getSource()));
+            .map(mount -> String.valueOf(mount.getSource()))
+            .anyMatch(List.of(file().toString(), former.toString())::contains);
   }
 
   /** Removes its folder. */
   @Override
   public void close() {
     try {
-      Folders.delete(folder);
+      OwnedFolders.delete(folder);
     } catch (IOException stays) {
       LOG.debug("{} stays", folder, stays);
     }

@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,19 +21,61 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The secrets and configs of a node's containers: files in a folder in memory that no other user
- * can enter, from where they are mounted. Blocks.
+ * can enter, from where they are mounted. Each owner has a folder of its own on each engine.
+ * Thread-safe; blocks.
  */
 final class TaskFiles {
+  private static final String PURPOSE = "docker";
+
   private final EngineAddress engine;
   private final Path root;
 
-  TaskFiles(EngineAddress engine, String owner) {
+  /** Where the engine keeps the containers; null if this process does not see that. */
+  private final @Nullable Path containers;
+
+  /** Tasks of earlier lives with files below another root, such as the one that 0.2.0 shares. */
+  private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
+
+  private boolean claimed; // guarded by this
+
+  TaskFiles(EngineAddress engine, EngineDescription.Identity identity, String owner) {
     this.engine = engine;
-    this.root = MemoryFolder.of("docker", owner);
+    this.root = MemoryFolder.of(PURPOSE, owner, identity.id(), identity.root());
+    this.containers =
+        isPossible() && !identity.root().isEmpty() && Files.exists(Path.of(identity.root()))
+            ? Path.of(identity.root())
+            : null;
+  }
+
+  /** Notes where a container of an earlier life has its files. */
+  void found(TaskId task, List<String> mountSources) {
+    Pattern own =
+        Pattern.compile(MemoryFolder.MEMORY + "/swarm4j-" + PURPOSE + "-[-0-9a-f]+/" + task + "/");
+    for (String source : mountSources) {
+      Matcher folder = own.matcher(source);
+      if (folder.lookingAt() && !Path.of(source).startsWith(root)) {
+        elsewhere.put(task, Path.of(folder.group()));
+      }
+    }
+  }
+
+  private Path folder(TaskId task) {
+    return elsewhere.getOrDefault(task, root.resolve(task.toString()));
+  }
+
+  /** The folder is of use for as long as the engine's data exists. */
+  private synchronized void claim() {
+    if (!claimed && containers != null) {
+      OwnedFolders.claim(root, containers);
+      claimed = true;
+    }
   }
 
   /** Whether files can be handed to the engine without reaching a disk. */
@@ -58,6 +102,7 @@ final class TaskFiles {
     }
     try {
       MemoryFolder.create(root);
+      claim();
       Path folder = root.resolve(context.task().id().toString());
       Folders.delete(folder);
       Folders.createPrivate(folder);
@@ -89,7 +134,7 @@ final class TaskFiles {
    * the file itself: a reader may for a moment see a part of the new content.
    */
   void replace(TaskId task, List<TaskFile> news) throws IOException {
-    Path folder = root.resolve(task.toString());
+    Path folder = folder(task);
     for (TaskFile file : news) {
       Folders.rewrite(source(folder, file), file.content().bytes());
     }
@@ -101,23 +146,46 @@ final class TaskFiles {
 
   /** Deletes a task's files. Idempotent. */
   void delete(TaskId task) {
-    deleteFolder(root.resolve(task.toString()));
+    deleteFolder(folder(task));
+    Path former = elsewhere.remove(task);
+    if (former != null) {
+      deleteIfEmpty(former.resolve("..").normalize());
+    }
   }
 
-  /** Deletes the files of all tasks but these. */
+  private static void deleteIfEmpty(Path folder) {
+    try {
+      Files.deleteIfExists(folder);
+    } catch (DirectoryNotEmptyException used) {
+      // by other tasks, perhaps of another node
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  /** Deletes the files of all tasks but these, and what nodes left whose engines are gone. */
   void deleteAllBut(Set<TaskId> tasks) {
+    if (!isPossible()) {
+      return;
+    }
+    OwnedFolders.sweep(MemoryFolder.MEMORY);
     Set<String> kept = Set.copyOf(tasks.stream().map(TaskId::toString).toList());
     for (Path folder : folders()) {
       if (!kept.contains(folder.getFileName().toString())) {
         deleteFolder(folder);
       }
     }
+    elsewhere.keySet().stream().filter(task -> !tasks.contains(task)).forEach(this::delete);
   }
 
   /** Deletes the folder itself if no task has files. */
   void close() {
-    if (folders().isEmpty()) {
-      deleteFolder(root);
+    try {
+      if (folders().isEmpty()) {
+        OwnedFolders.delete(root);
+      }
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
     }
   }
 

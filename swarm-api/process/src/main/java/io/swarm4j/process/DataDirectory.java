@@ -1,6 +1,7 @@
 package io.swarm4j.process;
 
 import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.process.ProcFs.MarkedProcess;
@@ -105,6 +106,8 @@ final class DataDirectory implements AutoCloseable {
     if (Files.isDirectory(MEMORY) && Files.isWritable(MEMORY)) {
       if (!Files.exists(candidate, LinkOption.NOFOLLOW_LINKS)
           || Files.getOwner(candidate, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(root))) {
+        OwnedFolders.sweep(MEMORY);
+        OwnedFolders.claim(candidate, root);
         return Folders.createPrivate(candidate);
       }
       LOG.warn("{} belongs to another user; secrets are kept on disk", candidate);
@@ -194,7 +197,7 @@ final class DataDirectory implements AutoCloseable {
   public void close() {
     try {
       if (entries(memory, Set.of()).isEmpty()) {
-        Folders.delete(memory);
+        OwnedFolders.delete(memory);
       }
       lock.close();
     } catch (IOException failure) {

@@ -191,6 +191,7 @@ public class NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
+    TemporaryFolder.sweep(runtime.engine(images));
     run(
         (node, signal) -> {
           runtime.warning(images).ifPresent(out::println);

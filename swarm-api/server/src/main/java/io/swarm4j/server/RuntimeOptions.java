@@ -1,5 +1,6 @@
 package io.swarm4j.server;
 
+import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.EngineAddress;
@@ -9,10 +10,15 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.process.ProcessRuntime;
+import io.swarm4j.time.RealTime;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
@@ -74,6 +80,27 @@ final class RuntimeOptions {
       builder.runtime(
           (options, time, loop) ->
               DockerRuntime.builder(time, owner(data)).engine(engine).swarmSocket(socket).build());
+    }
+  }
+
+  /** Ends the tasks that a node which is gone for good has left, and deletes their files. */
+  static void endTasks(Path data, @Nullable EngineAddress engine) {
+    if (Files.isDirectory(data.resolve("runtime"))) {
+      endTasks(ProcessRuntime.builder(new RealTime(), data.resolve("runtime")).build());
+    } else if (engine != null) {
+      endTasks(DockerRuntime.builder(new RealTime(), owner(data)).engine(engine).build());
+      SwarmSocket.of(engine, owner(data)).ifPresent(SwarmSocket::close);
+    }
+  }
+
+  private static void endTasks(Runtime runtime) {
+    try (runtime) {
+      runtime.recover().toCompletableFuture().get(1, TimeUnit.MINUTES);
+    } catch (ExecutionException | TimeoutException failure) {
+      throw new UnavailableException("the tasks of a killed node could not be ended", failure);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new UnavailableException("interrupted while the tasks of a killed node ended", stop);
     }
   }
 

@@ -62,6 +62,7 @@ final class UpCommand implements Callable<Integer> {
     if (engine != null) {
       EngineApi.check(engine);
     }
+    TemporaryFolder.sweep(runtime.engine(JvmImages.NONE));
     try (EndSignal signal = new EndSignal();
         TemporaryFolder folder = data == null ? TemporaryFolder.create() : null) {
       run(stack, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
