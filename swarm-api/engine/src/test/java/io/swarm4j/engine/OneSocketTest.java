@@ -101,6 +101,31 @@ class OneSocketTest {
   }
 
   @Test
+  void portsInHostModeShowAtTheirContainer() {
+    docker(
+            ("service create -d --no-resolve-image --name ports --constraint node.hostname==m1"
+                    + " --stop-signal KILL -p mode=host,published=8080,target=80 -p 8081:81"
+                    + " -p mode=host,target=53,protocol=udp swarm4j/base sleep 1000")
+                .split(" "))
+        .ok();
+    try {
+      assertThat(swarm.services().await("ports", Duration.ofSeconds(90)).isConverged()).isTrue();
+      String id = docker("ps", "-q", "--filter", "publish=8080").ok();
+
+      assertThat(docker("port", id).lines())
+          .hasSize(2)
+          .contains("80/tcp -> 0.0.0.0:8080")
+          .anyMatch(line -> line.matches("53/udp -> 0.0.0.0:[1-9]\\d+"));
+      assertThat(docker("ps", "--filter", "name=ports", "--format", "{{.Ports}}").ok())
+          .contains("0.0.0.0:8080->80/tcp")
+          .doesNotContain("8081");
+      assertThat(docker("ps", "-q", "--filter", "publish=8080/udp").ok()).isEmpty();
+    } finally {
+      docker("service", "rm", "ports").ok();
+    }
+  }
+
+  @Test
   @Feature({"A12", "B01", "B03"})
   void eachCliRunsPlainContainersBesideTheSwarm() {
     for (Path program : DockerCli.installed()) {

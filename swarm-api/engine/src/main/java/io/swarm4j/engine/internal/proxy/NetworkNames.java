@@ -41,9 +41,10 @@ public final class NetworkNames {
     return new NetworkNames(known ? access.local().knownView() : View.EMPTY);
   }
 
-  /** Whether containers of the node's engine may be on networks of the swarm. */
+  /** Whether containers of the node's engine may have networks or ports of the swarm. */
   boolean areNeeded() {
-    return !view.networks().isEmpty() && AddressPlan.overlays(view).isEmpty();
+    return (!view.networks().isEmpty() && AddressPlan.overlays(view).isEmpty())
+        || new TaskPorts(view).areNeeded();
   }
 
   /** A request for a list of containers, or for events, in the terms of the engine. */
@@ -64,6 +65,7 @@ public final class NetworkNames {
 
   /** What the engine tells of a container, for clients. */
   public ObjectNode forClients(ObjectNode container) {
+    new TaskPorts(view).addTo(container);
     ContainerAttachments.dropNameServerOfNode(container, container.at("/Config/Labels"));
     for (Network network : view.networks()) {
       String engines = KernelDocker.engineNetwork(network.id());

@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import io.swarm4j.engine.json.FilterJson;
+import io.swarm4j.engine.http.Request;
+import java.util.Map;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -76,11 +79,28 @@ public final class ContainerRoutes {
       return CompletableFuture.completedFuture(ofTasks(call, filters));
     }
     NetworkNames names = NetworkNames.of(access);
-    Call known = new Call(names.forEngine(call.request()), call.version(), call.variables());
+    // The engine does not know all ports of tasks.
+    List<PortFilter> wanted =
+        filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
+    Call known =
+        new Call(
+            names.forEngine(withoutPublish(call.request())), call.version(), call.variables());
     return (filters.has(EngineListing.IS_TASK)
             ? EngineListing.list(engine, known, filters.truth(EngineListing.IS_TASK, true))
             : engine.list(known))
-        .thenApply(found -> Answers.json(Json.list(names.forClients(found), each -> each)));
+        .thenApply(
+            found ->
+                names.forClients(found).stream()
+                    .filter(each -> wanted.isEmpty() || wanted.stream().anyMatch(one -> one.findsIn(each)))
+                    .toList())
+        .thenApply(found -> Answers.json(Json.list(found, each -> each)));
+  }
+
+  private static Request withoutPublish(Request request) {
+    Map<String, Set<String>> filters = FilterJson.read(request.query().get("filters", ""));
+    return filters.remove("publish") == null
+        ? request
+        : request.withParameter("filters", FilterJson.write(filters));
   }
 
   private Response ofTasks(Call call, Filters filters) {
@@ -149,7 +169,7 @@ public final class ContainerRoutes {
         && filters.labels(
             "label",
             container.labels(),
-            java.util.Map.of(
+            Map.of(
                 "com.docker.swarm.service.name", service == null ? "" : service.name(),
                 "com.docker.swarm.service.id", task.serviceId().toString(),
                 "com.docker.swarm.task.id", task.id().toString(),

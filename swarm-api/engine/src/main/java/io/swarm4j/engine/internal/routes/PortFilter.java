@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.PortSpec.Protocol;
 import java.util.Arrays;
@@ -37,6 +38,17 @@ record PortFilter(Protocol protocol, int first, int last) {
             key,
             text,
             Arrays.toString(Protocol.values()).toLowerCase(Locale.ROOT)));
+  }
+
+  /** Whether an entry of a list of containers publishes such a port. */
+  boolean findsIn(JsonNode container) {
+    for (JsonNode port : container.path("Ports")) {
+      if (port.path("Type").asText().equalsIgnoreCase(protocol.name())
+          && finds(protocol, port.path("PublicPort").asInt(-1))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean finds(Protocol wanted, int port) {
