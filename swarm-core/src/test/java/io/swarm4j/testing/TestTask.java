@@ -47,6 +47,8 @@ public final class TestTask {
   private List<GenericResource> assigned = List.of();
   private final List<NetworkAttachmentSpec> networks = new ArrayList<>();
 
+  private TaskSpec.LogDriver log;
+
   private TestTask(ContainerSpec container) {
     this.container = container;
     this.env = new TreeMap<>(container.env());
@@ -147,6 +149,12 @@ public final class TestTask {
     return this;
   }
 
+  /** Where the output goes. */
+  public TestTask log(TaskSpec.LogDriver driver) {
+    log = driver;
+    return this;
+  }
+
   /** The finished task. */
   public TaskContext context() {
     Task task =
@@ -171,6 +179,7 @@ public final class TestTask {
                     .container(container)
                     .resources(resources)
                     .networks(networks)
+.logDriver(log)
                     .build())
             .build();
     return new TaskContext(

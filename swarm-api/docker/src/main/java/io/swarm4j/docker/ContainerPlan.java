@@ -214,7 +214,8 @@ record ContainerPlan(
 
   private LogConfig logConfig() {
     LogDriver wanted = context.service().task().logDriver();
-    LogDriver driver = wanted == null || wanted.name().isEmpty() ? logDriver : wanted;
-    return new NamedLogConfig(driver);
+    boolean unsaid = wanted == null || (wanted.name().isEmpty() && wanted.options().isEmpty());
+    // Options without a name are for the engine's default driver.
+    return new NamedLogConfig(unsaid ? logDriver : Objects.requireNonNull(wanted));
   }
 }

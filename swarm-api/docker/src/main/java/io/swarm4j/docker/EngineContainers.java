@@ -78,6 +78,7 @@ final class EngineContainers {
   String create(TaskContext task) {
     List<Mount> mounts = task.service().task().container().mounts();
     ContainerMounts.requireKnown(mounts, engine);
+    ExistingVolumes.requireAsDefined(mounts, engine);
     try {
       return create(task, socket == null ? mounts : socket.inPlace(mounts));
     } catch (TaskFailure refused) {

@@ -1,5 +1,6 @@
 package io.swarm4j.docker;
 
+import io.swarm4j.model.TaskSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -140,6 +141,63 @@ class DockerRuntimeTest {
       return failure.reason();
     }
     throw new AssertionError("it was started");
+  }
+
+  @Test
+  void logOptionsWithoutADriverAreForTheEnginesDefaultDriver() throws Exception {
+    var options = new TaskSpec.LogDriver("", Map.of("max-size", "2m", "tag", "shop"));
+
+    Container container = started(TestTask.of(sleeper()).log(options));
+
+    assertThat(inspect(container, "{{.HostConfig.LogConfig}}"))
+        .isEqualTo("{json-file map[max-size:2m tag:shop]}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // what the volume was made with, its stack; the same of the mount; the difference
+    "size=1m, , size=1m, , ",
+    "size=1m, , size=2m, , other options (o)",
+    ", , size=2m, , 'other options (device, o, type)'",
+    "size=1m, , , , ",
+    "size=1m, , , shop, ",
+    "size=1m, shop, , shop, 'other options (device, o, type)'"
+  })
+  void volumeThatExistsWithOtherOptionsIsRefused(
+      String has, String ofStack, String wanted, String inStack, String difference)
+      throws Exception {
+    Container first = prepared(volume(has, ofStack));
+    await(first.remove());
+    try {
+      if (difference == null) {
+        await(prepared(volume(wanted, inStack)).remove());
+      } else {
+        assertThat(refused(volume(wanted, inStack)).toString())
+            .contains("volume moved exists on this node with " + difference, "docker volume rm")
+            .doesNotContain("size=");
+      }
+    } finally {
+      host.docker("volume", "rm", "moved");
+    }
+  }
+
+  private Container prepared(ContainerSpec spec) throws Exception {
+    Container container = runtime.create(TestTask.of(spec).context());
+    await(container.prepare());
+    return container;
+  }
+
+  private static ContainerSpec volume(String size, String stack) {
+    Mount mount =
+        MountBuilder.builder()
+            .type(Mount.MountType.VOLUME)
+            .source("moved")
+            .target("/data")
+            .driverOptions(
+                size == null ? Map.of() : Map.of("type", "tmpfs", "device", "tmpfs", "o", size))
+            .labels(stack == null ? Map.of() : Map.of("com.docker.stack.namespace", stack))
+            .build();
+    return sleeper().withMounts(List.of(mount));
   }
 
   @Test
