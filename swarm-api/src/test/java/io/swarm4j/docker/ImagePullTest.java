@@ -19,6 +19,8 @@ import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
 import io.swarm4j.testing.TestTask;
 import io.swarm4j.time.RealTime;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -209,8 +211,8 @@ class ImagePullTest {
                   .ok())
           .isEqualTo(tag + "@" + digest + " linux");
       assertThat(cli.run("service", "ls", "--format", "{{.Image}}").ok()).isEqualTo(tag);
-      assertThat(host.docker("images", "--format", "{{.Tag}}", registry + "/team/app"))
-          .isEqualTo("<none>"); // pulled by digest, as the reference does
+      assertThat(host.docker("images", "--format", "{{.Tag}}", registry + "/team/app").lines())
+          .containsOnly("<none>"); // pulled by digest, as the reference does
       push("swarm4j/customer", tag);
 
       assertThat(swarm.services().image("app").digest()).isEqualTo(digest);
@@ -248,6 +250,90 @@ class ImagePullTest {
       assertThat(cli.run("service", "inspect", "app").ok())
           .doesNotContainIgnoringCase("login")
           .doesNotContainIgnoringCase("auth");
+    }
+  }
+
+  private String release(String source, String tag) {
+    String before = host.docker("inspect", "-f", "{{.Id}}", tag);
+    push(source, tag);
+    String digest = host.docker("inspect", "-f", "{{index .RepoDigests 0}}", tag).split("@")[1];
+    host.docker("tag", before, tag);
+    return digest;
+  }
+
+  private String imageOfTask(DockerRuntime runtime, String image) throws Exception {
+    Container container = create(runtime, image);
+    prepare(container);
+    String id = host.docker("ps", "-aq", "--filter", "name=" + container.task());
+    return host.docker("inspect", "-f", "{{.Image}}", id);
+  }
+
+  @Test
+  void policyAlwaysRunsTheNewReleaseAndTheOwnCopyWhileTheRegistryIsDown() throws Exception {
+    String tag = registry + "/team/app:1";
+    String customer = host.docker("inspect", "-f", "{{.Id}}", "swarm4j/customer");
+    release("swarm4j/customer", tag);
+    try (EngineProxy proxy = new EngineProxy(dir.resolve("proxy.sock"), host.socket());
+        DockerRuntime runtime =
+            DockerRuntime.builder(new RealTime(), "pull-test")
+                .engine(proxy.address())
+                .pull(PullPolicy.ALWAYS)
+                .credentials(image -> Optional.of(new RegistryCredentials.Login("me", "right")))
+                .build()) {
+      assertThat(imageOfTask(runtime, customer)).isEqualTo(customer);
+      assertThat(imageOfTask(runtime, customer.substring(7, 19))).isEqualTo(customer);
+      assertThat(proxy.seen()).noneMatch(request -> request.contains("/images/create"));
+
+      assertThat(imageOfTask(runtime, tag)).isEqualTo(customer);
+      stopRegistry();
+      assertThat(imageOfTask(runtime, tag)).isEqualTo(customer);
+    }
+  }
+
+  @Test
+  void theLoginOfAServiceResolvesItsTagForClientsThatSendNone() throws Exception {
+    String tag = registry + "/team/app:1";
+    EngineAddress engine = EngineAddress.of(host.uri());
+    try (EngineRegistry images =
+            EngineRegistry.open(new RealTime(), engine, RegistryCredentials.STORED);
+        Swarm swarm = Swarm.builder().network(false).imageResolver(images).start();
+        EngineApi api =
+            EngineApi.of(swarm, "m1").engine(engine).unixSocket(dir.resolve("m1.sock")).start()) {
+      DockerCli cli = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), dir);
+      cli.run(("service create -d --with-registry-auth --replicas 0 --name app " + tag).split(" "))
+          .ok();
+
+      String second = release("swarm4j/customer", tag);
+      cli.run("service", "update", "-d", "--image", tag, "app").ok();
+      assertThat(swarm.services().get("app").spec().task().container().image())
+          .isEqualTo(tag + "@" + second);
+
+      String third = release("swarm4j/welcome", tag);
+      assertThat(swarm.services().image("app").hasMoved()).isTrue();
+      swarm.services().update("app", spec -> spec.withImage(tag));
+      assertThat(swarm.services().get("app").spec().task().container().image())
+          .isEqualTo(tag + "@" + third);
+    }
+  }
+
+  @Test
+  void aRegistryThatHangsIsNamedAndTheOwnCopyRuns() throws Exception {
+    String gateway = host.address().replaceFirst("\\d+$", "254");
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getByName(gateway));
+        DockerRuntime runtime =
+            DockerRuntime.builder(new RealTime(), "pull-test")
+                .engine(EngineAddress.of(host.uri()))
+                .pull(PullPolicy.ALWAYS)
+                .answerLimit(Duration.ofSeconds(4))
+                .build()) {
+      String address = gateway + ":" + silent.getLocalPort();
+      host.docker("tag", "swarm4j/base", address + "/known");
+      Container known = create(runtime, address + "/known");
+      known.prepare();
+
+      assertThat(refused(create(runtime, address + "/unknown")).toString())
+          .contains("the registry " + address + " does not answer node " + host.name());
+      prepare(known);
     }
   }
 

@@ -215,6 +215,9 @@ class SwarmModeDifferenceTest {
 
   private static List<String> carryOut(Side side) throws Exception {
     List<String> seen = new ArrayList<>();
+    // Docker asks the registry of a tag before each task: this one is on the host, and is closed.
+    side.engine.docker("tag", "swarm4j/payroll:1", "127.0.0.1:1/payroll:1");
+    side.engine.docker("tag", "swarm4j/payroll:2", "127.0.0.1:1/payroll:2");
     String running = "Running";
     String states = "{{.Name}} {{.Image}} {{.DesiredState}}";
 
@@ -244,10 +247,10 @@ class SwarmModeDifferenceTest {
                 "32m",
                 "--update-delay",
                 "0s",
-                "swarm4j/payroll:1")));
+                "127.0.0.1:1/payroll:1")));
     seen.add(
         side.until(
-            "pay replicated 3/3 swarm4j/payroll:1",
+            "pay replicated 3/3 127.0.0.1:1/payroll:1",
             "service",
             "ls",
             "--format",
@@ -286,7 +289,7 @@ class SwarmModeDifferenceTest {
             "pay"));
 
     side.docker(
-        "service", "update", "-d", "--no-resolve-image", "--image", "swarm4j/payroll:2", "pay");
+        "service", "update", "-d", "--no-resolve-image", "--image", "127.0.0.1:1/payroll:2", "pay");
     seen.add(side.until("completed", "service", "inspect", "-f", "{{.UpdateStatus.State}}", "pay"));
     seen.add(sorted(side.docker("service", "ps", "--format", states, "pay")));
     side.docker("service", "rollback", "-d", "pay");
@@ -321,7 +324,7 @@ class SwarmModeDifferenceTest {
             "other",
             "--constraint",
             "nonsense",
-            "swarm4j/payroll:1"));
+            "127.0.0.1:1/payroll:1"));
     seen.add(side.failing("service", "update", "-d", "--limit-memory", "1m", "pay"));
 
     seen.add(normal(side.docker("service", "rm", "pay")));

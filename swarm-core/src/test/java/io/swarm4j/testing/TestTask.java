@@ -179,7 +179,7 @@ public final class TestTask {
                     .container(container)
                     .resources(resources)
                     .networks(networks)
-.logDriver(log)
+                    .logDriver(log)
                     .build())
             .build();
     return new TaskContext(

@@ -84,8 +84,14 @@ public final class DockerRuntime implements Runtime {
   private DockerRuntime(Builder builder, EngineConnection engine) {
     this.owner = builder.owner;
     this.engine = engine;
-    this.images = new EngineImages(engine, builder.time, builder.pull, builder.credentials);
     this.description = new EngineDescription(engine);
+    this.images =
+        new EngineImages(
+            engine,
+            builder.time,
+            builder.pull,
+            builder.credentials,
+            () -> description.latest().hostname());
     this.files = new TaskFiles(engine.address(), description.identity(), owner);
     this.networking = builder.networking.apply(engine);
     this.cleanup = new TaskCleanup(files, networking);
@@ -453,7 +459,10 @@ public final class DockerRuntime implements Runtime {
       return this;
     }
 
-    /** How long the engine may take for one answer; by default 60 s. */
+    /**
+     * How long the engine may take for one answer; by default 60 s. A registry may be silent for
+     * half of that before it names the layers of an image, and for twice that afterwards.
+     */
     public Builder answerLimit(Duration limit) {
       Check.of("DockerRuntime").duration(limit, "answerLimit").orThrow();
       answerLimit = limit;

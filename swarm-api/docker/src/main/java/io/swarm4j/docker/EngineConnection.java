@@ -61,6 +61,8 @@ final class EngineConnection implements AutoCloseable {
   private final DockerHttpClient http;
   private final DockerClient calls;
   private final DockerClient streams;
+  private final DockerClient pulls;
+  private final Duration limit;
 
   private EngineConnection(
       EngineAddress address,
@@ -68,13 +70,17 @@ final class EngineConnection implements AutoCloseable {
       RemoteApiVersion newest,
       DockerHttpClient http,
       DockerClient calls,
-      DockerClient streams) {
+      DockerClient streams,
+      Duration limit) {
     this.address = address;
     this.config = config;
     this.newest = newest;
     this.http = http;
     this.calls = calls;
     this.streams = streams;
+    this.limit = limit;
+    // The library cannot close a request before its answer begins: this ends one that is given up.
+    this.pulls = DockerClientImpl.getInstance(config, http(config, limit.multipliedBy(10)));
   }
 
   /**
@@ -96,7 +102,8 @@ final class EngineConnection implements AutoCloseable {
           newest,
           http,
           DockerClientImpl.getInstance(config, http),
-          DockerClientImpl.getInstance(config, http(config, null)));
+          DockerClientImpl.getInstance(config, http(config, null)),
+          limit);
     } catch (RuntimeException failure) {
       closeQuietly(http);
       throw failure;
@@ -173,6 +180,11 @@ final class EngineConnection implements AutoCloseable {
     ping(http);
   }
 
+  /** How long an answer may take. */
+  Duration answerLimit() {
+    return limit;
+  }
+
   EngineAddress address() {
     return address;
   }
@@ -234,7 +246,7 @@ final class EngineConnection implements AutoCloseable {
 
   /** A pull, to which tag and login are to be added. */
   PullImageCmd pull(String repository) {
-    return streams.pullImageCmd(UNPARSED).withRepository(repository);
+    return pulls.pullImageCmd(UNPARSED).withRepository(repository);
   }
 
   /** The creation of a container, to which all else is to be added. */
@@ -279,6 +291,7 @@ final class EngineConnection implements AutoCloseable {
   public void close() {
     closeQuietly(calls);
     closeQuietly(streams);
+    closeQuietly(pulls);
   }
 
   private static void closeQuietly(AutoCloseable resource) {

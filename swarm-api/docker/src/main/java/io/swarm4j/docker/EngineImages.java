@@ -9,9 +9,13 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.time.Time;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,13 +24,25 @@ import org.slf4j.LoggerFactory;
 final class EngineImages {
   private static final Logger LOG = LoggerFactory.getLogger(EngineImages.class);
 
+  /** How an engine tells of its own time limits. */
+  private static final Pattern TIMED_OUT =
+      Pattern.compile("(?i)timeout exceeded|i/o timeout|handshake timeout|deadline exceeded");
+
   private final EngineConnection engine;
   private final Time time;
   private final PullPolicy policy;
   private final RegistryLogins logins;
+  private final PullWatch watch;
+  private final Supplier<String> node;
 
   EngineImages(
-      EngineConnection engine, Time time, PullPolicy policy, RegistryCredentials credentials) {
+      EngineConnection engine,
+      Time time,
+      PullPolicy policy,
+      RegistryCredentials credentials,
+      Supplier<String> node) {
+    this.node = node;
+    this.watch = new PullWatch(time, engine.answerLimit());
     this.engine = engine;
     this.time = time;
     this.policy = policy;
@@ -48,7 +64,7 @@ final class EngineImages {
       Consumer<AutoCloseable> cancel)
       throws InterruptedException {
     Optional<InspectImageResponse> present = sought(image);
-    boolean fixed = present.isPresent() && image.contains("@");
+    boolean fixed = present.filter(found -> isFixed(image, found)).isPresent();
     if (policy == PullPolicy.NEVER
         || fixed
         || (policy == PullPolicy.MISSING && present.isPresent())) {
@@ -61,10 +77,20 @@ final class EngineImages {
       if (present.isEmpty()) {
         throw failed;
       }
-      LOG.warn("image={} not pulled, the node's own is used: {}", image, failed.getMessage());
+      LOG.warn(
+          "image={} not pulled; the node's own copy is used, which may be older: {}",
+          image,
+          failed.getMessage());
     }
     return sought(image)
         .orElseThrow(() -> failure(image, "the registry gave another image than asked for", null));
+  }
+
+  /** Whether a reference is a digest, or the id of an image or its beginning. */
+  private static boolean isFixed(String image, InspectImageResponse found) {
+    return image.contains("@")
+        || (image.matches("(sha256:)?[0-9a-f]{12,64}")
+            && String.valueOf(found.getId()).contains(image));
   }
 
   private Optional<InspectImageResponse> sought(String image) {
@@ -96,6 +122,9 @@ final class EngineImages {
         pull(image, tried.get(i), progress, cancel);
         return;
       } catch (TaskFailure failed) {
+        if (failed.getCause() instanceof TimeoutException) {
+          throw failed;
+        }
         LOG.info(
             "image={} not pulled with the login of its service: the node's own follows", image);
       }
@@ -110,21 +139,39 @@ final class EngineImages {
       Consumer<AutoCloseable> cancel)
       throws InterruptedException {
     progress.accept(new Reason.Image(image, "pulling"));
-    PullProgress pull = new PullProgress(image, time, progress);
+    PullProgress pull = new PullProgress(image, time, watch, progress);
+    Optional<Duration> exceeded;
     try (PullProgress running = command(image, login).exec(pull)) {
       cancel.accept(running);
-      running.await();
+      exceeded = watch.await(running);
     } catch (RuntimeException failure) {
       if (EngineFailures.isOutage(failure)) {
         throw failure;
       }
-      throw failure(image, EngineFailures.text(failure), failure);
+      String text = EngineFailures.text(failure);
+      throw TIMED_OUT.matcher(text).find() ? silent(image, text) : failure(image, text, failure);
+    }
+    if (exceeded.isPresent()) {
+      throw silent(image, "nothing for " + exceeded.get().toSeconds() + " s");
     }
     pull.failure()
         .ifPresent(
             text -> {
               throw failure(image, text, null);
             });
+  }
+
+  private TaskFailure silent(String image, String detail) {
+    return failure(
+        image,
+        "the registry "
+            + StoredLogins.registry(image)
+            + " does not answer node "
+            + node.get()
+            + " ("
+            + detail
+            + "): check the registry and the node's way to it",
+        new TimeoutException(detail));
   }
 
   private PullImageCmd command(String image, @Nullable AuthConfig login) {

@@ -12,6 +12,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +67,17 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
     try {
       answer = engine.get("/distribution/" + image + "/json", headers);
     } catch (RuntimeException failure) {
+      if (failure.getCause() instanceof InterruptedIOException) {
+        throw new UnavailableException(
+            "the registry "
+                + StoredLogins.registry(image)
+                + " does not answer the engine at "
+                + engine.address()
+                + " within "
+                + ANSWER_LIMIT.toSeconds()
+                + " s: check the registry and the engine's way to it",
+            failure);
+      }
       throw new UnavailableException(
           "the engine at " + engine.address() + " does not answer: " + EngineFailures.text(failure),
           failure);

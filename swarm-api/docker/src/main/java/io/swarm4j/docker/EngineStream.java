@@ -2,8 +2,10 @@ package io.swarm4j.docker;
 
 import com.github.dockerjava.api.async.ResultCallback;
 import java.io.Closeable;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +60,15 @@ abstract class EngineStream<T> implements ResultCallback<T> {
       done.countDown();
     }
     ended(cause);
+  }
+
+  /** As {@link #await()}, for a limited time; whether it has ended. */
+  final boolean await(Duration limit) throws InterruptedException {
+    if (!done.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
+      return false;
+    }
+    await();
+    return true;
   }
 
   /** Waits for the end; throws what went wrong, unless it was closed. */

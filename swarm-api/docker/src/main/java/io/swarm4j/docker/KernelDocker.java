@@ -45,6 +45,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final Ip address;
   private final NetworkNamespace namespace;
   private final Runnable enter;
+  private volatile PullPolicy pull = PullPolicy.MISSING;
   private volatile @Nullable SwarmSocket socket;
   private volatile @Nullable KernelPlaneSession session;
 
@@ -91,11 +92,17 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     return this;
   }
 
+  /** As {@link DockerRuntime.Builder#pull}; before the node starts. */
+  public KernelDocker pull(PullPolicy policy) {
+    pull = policy;
+    return this;
+  }
+
   @Override
   public Runtime create(NodeOptions options, Time time, Loop agentLoop) {
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers =
-        DockerRuntime.builder(time, options.name()).engine(engine).swarmSocket(socket);
+        DockerRuntime.builder(time, options.name()).engine(engine).pull(pull).swarmSocket(socket);
     KernelPlaneSession begun =
         new KernelPlaneSession(containers, address, namespace, enter, options, time);
     session = begun;

@@ -20,12 +20,17 @@ final class PullProgress extends EngineStream<PullResponseItem> {
 
   private final String image;
   private final Time time;
+  private final PullWatch watch;
   private final Consumer<Reason> progress;
   private final Map<String, ProgressDetail> layers = new TreeMap<>();
   private Instant next = Instant.MIN;
+  private volatile Instant lastHeard;
+  private volatile boolean hasLayers;
   private volatile @Nullable String failure;
 
-  PullProgress(String image, Time time, Consumer<Reason> progress) {
+  PullProgress(String image, Time time, PullWatch watch, Consumer<Reason> progress) {
+    this.watch = watch;
+    this.lastHeard = time.now();
     this.image = image;
     this.time = time;
     this.progress = progress;
@@ -33,15 +38,20 @@ final class PullProgress extends EngineStream<PullResponseItem> {
 
   @Override
   public void onNext(PullResponseItem item) {
+    lastHeard = time.now();
     if (item.isErrorIndicated()) {
       failure =
           item.getErrorDetail() == null ? item.getError() : item.getErrorDetail().getMessage();
       return;
     }
     ProgressDetail detail = item.getProgressDetail();
+    if (detail != null) {
+      hasLayers = true;
+    }
     if (item.getId() == null || detail == null || detail.getTotal() == null) {
       return;
     }
+    watch.advanced();
     layers.put(item.getId(), detail);
     Instant now = time.now();
     if (!now.isBefore(next)) {
@@ -64,6 +74,16 @@ final class PullProgress extends EngineStream<PullResponseItem> {
         .map(layer -> present ? layer.getCurrent() : layer.getTotal())
         .mapToLong(bytes -> bytes == null ? 0 : bytes)
         .sum();
+  }
+
+  /** When the engine last said something of this pull. */
+  Instant lastHeard() {
+    return lastHeard;
+  }
+
+  /** Whether the registry has said which layers the image has. */
+  boolean hasLayers() {
+    return hasLayers;
   }
 
   /** What the registry said went wrong, once the stream has ended. */

@@ -1,6 +1,5 @@
 package io.swarm4j.docker;
 
-import io.swarm4j.model.TaskSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +28,7 @@ import io.swarm4j.model.Privileges;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.Resources;
+import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.testing.CollectedLog;
 import io.swarm4j.testing.DockerHosts;

@@ -1,6 +1,7 @@
 package io.swarm4j.server;
 
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
@@ -95,6 +96,18 @@ final class Readers {
             "expected milliseconds from 100 to 60000, such as 1000, not '" + text + "'");
       }
       return Duration.ofMillis(millis);
+    }
+  }
+
+  static final class Pull implements ITypeConverter<PullPolicy> {
+    @Override
+    public PullPolicy convert(String text) {
+      for (PullPolicy policy : PullPolicy.values()) {
+        if (policy.name().equalsIgnoreCase(text)) {
+          return policy;
+        }
+      }
+      throw new TypeConversionException("'" + text + "' is none of always, missing, never");
     }
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.docker.DockerRuntime;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
+import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
@@ -44,6 +45,16 @@ final class RuntimeOptions {
   private String dockerHost = "";
 
   @Option(
+      names = "--pull",
+      paramLabel = "WHEN",
+      defaultValue = "always",
+      converter = Readers.Pull.class,
+      description =
+          "When the registry is asked for an image without a digest: always (before each task; the"
+              + " node's own copy runs if that fails), missing, or never (default: ${DEFAULT-VALUE}).")
+  private PullPolicy pull = PullPolicy.ALWAYS;
+
+  @Option(
       names = "--data-plane",
       paramLabel = "KIND",
       defaultValue = "user-space",
@@ -72,14 +83,19 @@ final class RuntimeOptions {
     builder.images(images);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
-      builder.runtime(kernelDocker(engine, builder.advertisedHost()).swarmSocket(socket));
+      builder.runtime(
+          kernelDocker(engine, builder.advertisedHost()).pull(pull).swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
           (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
     } else if (engine != null) {
       builder.runtime(
           (options, time, loop) ->
-              DockerRuntime.builder(time, owner(data)).engine(engine).swarmSocket(socket).build());
+              DockerRuntime.builder(time, owner(data))
+                  .engine(engine)
+                  .pull(pull)
+                  .swarmSocket(socket)
+                  .build());
     }
   }
 

@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.ImageResolver.ResolvedImage;
+import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
@@ -59,8 +60,7 @@ public final class ImagePins {
     List<CompletableFuture<?>> answers = new ArrayList<>();
     for (String tag : tags) {
       answers.add(
-          resolver
-              .resolve(tag, null)
+          ServiceLogins.resolve(resolver, tag, ServiceLogins.of(tag, specs))
               .exceptionally(failure -> unknown(tag, failure))
               .thenAccept(answer -> answer.ifPresent(image -> found.put(tag, image)))
               .toCompletableFuture());

@@ -10,6 +10,7 @@ import io.swarm4j.ServiceHealth;
 import io.swarm4j.ServicePlan;
 import io.swarm4j.Services;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.internal.explain.Tally;
@@ -308,8 +309,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
     int at = image.indexOf('@');
     String tag = at < 0 ? image : image.substring(0, at);
     String digest = at < 0 ? null : image.substring(at + 1);
-    return registry
-        .resolve(tag, null)
+    return ServiceLogins.resolve(registry, tag, ServiceLogins.of(tag, List.of(present.spec())))
         .thenApply(now -> new ImagePin(tag, digest, now.map(ResolvedImage::digest).orElse(null)));
   }
 

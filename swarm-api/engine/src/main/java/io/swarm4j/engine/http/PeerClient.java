@@ -55,10 +55,17 @@ public final class PeerClient implements AutoCloseable {
    * @param body JSON; empty for none
    */
   public CompletionStage<Response.Whole> ask(String method, String target, byte[] body) {
+    return ask(method, target, Map.of(), body);
+  }
+
+  /** The same with further headers. */
+  public CompletionStage<Response.Whole> ask(
+      String method, String target, Map<String, String> headers, byte[] body) {
     CompletableFuture<Response.Whole> answer = new CompletableFuture<>();
     send(
         method,
         target,
+        headers,
         body,
         answer,
         new ReadTimeoutHandler(ANSWER_SECONDS, TimeUnit.SECONDS),
@@ -89,6 +96,7 @@ public final class PeerClient implements AutoCloseable {
     send(
         "GET",
         target,
+        Map.of(),
         new byte[0],
         done,
         new HttpClientCodec(),
@@ -101,6 +109,7 @@ public final class PeerClient implements AutoCloseable {
   private void send(
       String method,
       String target,
+      Map<String, String> headers,
       byte[] body,
       CompletableFuture<?> failing,
       ChannelHandler... handlers) {
@@ -112,6 +121,7 @@ public final class PeerClient implements AutoCloseable {
         .set(HttpHeaderNames.HOST, "docker")
         .set(HttpHeaderNames.CONNECTION, "close")
         .set(HttpHeaderNames.CONTENT_LENGTH, body.length);
+    headers.forEach(request.headers()::set);
     if (body.length > 0) {
       request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
     }

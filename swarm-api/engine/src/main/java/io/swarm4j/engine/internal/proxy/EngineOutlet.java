@@ -98,6 +98,7 @@ public final class EngineOutlet implements Outlet {
     }
     return switch (first) {
       case "networks" -> NetworkRoutes.isOfSwarm(request) && isOurNetwork(request, path.get(1));
+      case "distribution" -> access.isManager();
       case "exec" -> sessions.knows(path.get(1));
       case "containers" ->
           path.equals(GuestRoutes.CREATE)
@@ -166,7 +167,7 @@ public final class EngineOutlet implements Outlet {
         || filters.contains(EngineListing.IS_TASK);
   }
 
-  /** Whether the answer names the networks of containers. */
+  /** Whether the answer names the networks and ports of containers. */
   private static boolean tellsNetworks(List<String> path, Request request) {
     return request.method().equals("GET")
         && path.get(0).equals("containers")

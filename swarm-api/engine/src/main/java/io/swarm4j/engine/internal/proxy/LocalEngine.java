@@ -5,7 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.timeout.ReadTimeoutException;
+import io.swarm4j.ImageResolver;
 import io.swarm4j.docker.EngineAddress;
+import io.swarm4j.docker.EngineRegistry;
+import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.engine.http.Peer;
 import io.swarm4j.engine.http.PeerClient;
 import io.swarm4j.engine.http.Response;
@@ -14,6 +18,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.ApiVersion;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
@@ -25,6 +30,7 @@ import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +52,8 @@ public final class LocalEngine implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
+  private final Time time;
+  private final EngineAddress address;
   private final Loop loop;
   private final Duration versionLimit;
   private final Peer peer;
@@ -56,6 +64,7 @@ public final class LocalEngine implements AutoCloseable {
   private Instant askAgain = Instant.MIN; // guarded by lock
 
   private volatile @Nullable ApiVersion version;
+  private volatile @Nullable EngineRegistry registry; // written on the loop
 
   public LocalEngine(String name, Time time, EngineAddress address) {
     this(name, time, address, VERSION_LIMIT);
@@ -67,6 +76,8 @@ public final class LocalEngine implements AutoCloseable {
    * @param versionLimit how long a client waits at most for what {@link #newest} tells
    */
   public LocalEngine(String name, Time time, EngineAddress address, Duration versionLimit) {
+    this.time = time;
+    this.address = address;
     this.versionLimit = versionLimit;
     peer = new Peer(socket(address.uri()), tls(address.tls()));
     client = new PeerClient(name, time, peer);
@@ -184,6 +195,33 @@ public final class LocalEngine implements AutoCloseable {
     return ask(call).thenApply(answer -> answer);
   }
 
+  /** The same for a request that it passes on to a registry, with the client's login. */
+  public CompletionStage<Response.Whole> answer(Call call, @Nullable String login) {
+    Map<String, String> headers = login == null ? Map.of() : Map.of("X-Registry-Auth", login);
+    return client.ask(call.request().method(), target(call), headers, call.request().body());
+  }
+
+  /** Whether a request has failed because its answer took too long. */
+  public static boolean isLate(Throwable failure) {
+    return Waiting.cause(failure).getCause() instanceof ReadTimeoutException;
+  }
+
+  /** Registries as it reaches them, with the logins of this machine. Connects when first used. */
+  public ImageResolver registry() {
+    return (image, login) ->
+        CompletableFuture.supplyAsync(this::connectedRegistry, loop::execute)
+            .thenCompose(connected -> connected.resolve(image, login));
+  }
+
+  private EngineRegistry connectedRegistry() {
+    EngineRegistry connected = registry;
+    if (connected == null) {
+      connected = EngineRegistry.open(time, address, RegistryCredentials.STORED);
+      registry = connected;
+    }
+    return connected;
+  }
+
   private CompletionStage<Response.Whole> ask(Call call) {
     return client.ask(call.request().method(), target(call), call.request().body());
   }
@@ -232,5 +270,6 @@ public final class LocalEngine implements AutoCloseable {
   public void close() {
     client.close();
     loop.close();
+    Closeables.quietly(registry);
   }
 }

@@ -1,9 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.json.FilterJson;
-import io.swarm4j.engine.http.Request;
-import java.util.Map;
 import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
@@ -15,6 +13,7 @@ import io.swarm4j.engine.internal.proxy.EngineListing;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.proxy.NetworkNames;
 import io.swarm4j.engine.json.ContainerJson;
+import io.swarm4j.engine.json.FilterJson;
 import io.swarm4j.engine.json.HostPorts;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ContainerSpec;
@@ -29,6 +28,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -83,15 +83,16 @@ public final class ContainerRoutes {
     List<PortFilter> wanted =
         filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
     Call known =
-        new Call(
-            names.forEngine(withoutPublish(call.request())), call.version(), call.variables());
+        new Call(names.forEngine(withoutPublish(call.request())), call.version(), call.variables());
     return (filters.has(EngineListing.IS_TASK)
             ? EngineListing.list(engine, known, filters.truth(EngineListing.IS_TASK, true))
             : engine.list(known))
         .thenApply(
             found ->
                 names.forClients(found).stream()
-                    .filter(each -> wanted.isEmpty() || wanted.stream().anyMatch(one -> one.findsIn(each)))
+                    .filter(
+                        each ->
+                            wanted.isEmpty() || wanted.stream().anyMatch(one -> one.findsIn(each)))
                     .toList())
         .thenApply(found -> Answers.json(Json.list(found, each -> each)));
   }

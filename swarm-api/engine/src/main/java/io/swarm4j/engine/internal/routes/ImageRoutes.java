@@ -1,8 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.swarm4j.ImageResolver.ResolvedImage;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Answers;
@@ -36,7 +34,7 @@ public final class ImageRoutes {
     routes
         .get("/images/json", this::list)
         .get("/images/{name...}/json", this::inspect)
-        .later("GET", "/distribution/{name...}/json", this::distribution)
+        .later("GET", "/distribution/{name...}/json", new DistributionRoute(access)::answer)
         .later("GET", "/system/df", this::diskUse)
         .post("/containers/prune", call -> nothingPruned("ContainersDeleted"))
         .post("/images/prune", call -> nothingPruned("ImagesDeleted"))
@@ -105,41 +103,6 @@ public final class ImageRoutes {
       }
     }
     throw new ApiException(404, "No such image: " + name);
-  }
-
-  /** What a registry has; clients write its digest into the specs that they send. */
-  private CompletionStage<Response> distribution(Call call) {
-    String name = call.variable("name");
-    return access
-        .swarm()
-        .imageResolver()
-        .resolve(name, call.request().header("X-Registry-Auth"))
-        .thenApply(found -> found.orElseThrow(() -> unasked(name)))
-        .thenApply(ImageRoutes::distribution);
-  }
-
-  private static ApiException unasked(String name) {
-    return new ApiException(
-        404,
-        "no registry is asked for " + name + ": each node takes the image from its own runtime");
-  }
-
-  private static Response distribution(ResolvedImage image) {
-    ObjectNode node = Json.object();
-    node.putObject("Descriptor")
-        .put("mediaType", image.mediaType())
-        .put("digest", image.digest())
-        .put("size", image.size());
-    ArrayNode platforms = node.putArray("Platforms");
-    image
-        .platforms()
-        .forEach(
-            each ->
-                platforms
-                    .addObject()
-                    .put("architecture", each.architecture())
-                    .put("os", each.os()));
-    return Answers.json(node);
   }
 
   /** Without an engine there is nothing that its tasks do not need. */

@@ -11,6 +11,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +19,25 @@ import org.jspecify.annotations.Nullable;
  * alphabet.
  */
 final class RegistryHeader {
-  private static final String NAME = "X-Registry-Auth";
+  static final String NAME = "X-Registry-Auth";
 
   /** What says nothing: clients send an empty object where their user is not logged in. */
   private static final List<String> NOTHING = List.of("", "{}", "null");
 
   private RegistryHeader() {}
+
+  /** Whether a request comes without a login. */
+  static boolean isAbsent(Call call) {
+    try {
+      Payload login = of(call);
+      return login == null
+          || Stream.of("username", "password", "auth", "identitytoken", "registrytoken")
+              .map(Json.object(login.bytes())::path)
+              .allMatch(value -> value.asText().isEmpty());
+    } catch (ApiException malformed) {
+      return true; // engines ignore it
+    }
+  }
 
   /** The login that a new service comes with; null if there is none. */
   static @Nullable Payload of(Call call) {

@@ -1,0 +1,58 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.ImageResolver;
+import io.swarm4j.ImageResolver.ResolvedImage;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.ServiceSpec;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Resolves tags with the logins with which nodes pull them. */
+public final class ServiceLogins {
+  /** Registries lock a user out after many wrong passwords. */
+  private static final int MOST_LOGINS = 3;
+
+  private ServiceLogins() {}
+
+  /** The logins of the specs that run a repository, as values of {@code X-Registry-Auth}. */
+  public static List<String> of(String image, Collection<ServiceSpec> specs) {
+    return specs.stream()
+        .filter(spec -> repository(spec.task().container().image()).equals(repository(image)))
+        .flatMap(spec -> Stream.ofNullable(spec.registryLogin()))
+        .map(Payload::bytes)
+        .map(Base64.getUrlEncoder()::encodeToString)
+        .distinct()
+        .limit(MOST_LOGINS)
+        .toList();
+  }
+
+  private static String repository(String image) {
+    return image
+        .replaceFirst("@.*", "")
+        .replaceFirst(":[^:/]*$", "")
+        .replaceFirst("^(index\\.)?docker\\.io/(library/)?", "");
+  }
+
+  /** Asks with each login until the registry takes one, and at last with the resolver's own. */
+  public static CompletionStage<Optional<ResolvedImage>> resolve(
+      ImageResolver resolver, String image, List<String> logins) {
+    if (logins.isEmpty()) {
+      return resolver.resolve(image, null);
+    }
+    return resolver
+        .resolve(image, logins.get(0))
+        .exceptionallyCompose(
+            failure ->
+                Waiting.cause(failure) instanceof PermissionDeniedException
+                        || Waiting.cause(failure) instanceof NotFoundException
+                    ? resolve(resolver, image, logins.subList(1, logins.size()))
+                    : CompletableFuture.failedFuture(failure));
+  }
+}

@@ -1,0 +1,111 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.ImageResolver;
+import io.swarm4j.ImageResolver.ResolvedImage;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.ServiceLogins;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.UnavailableException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Serves what a registry has for a tag; clients write the digest into the specs that they send. A
+ * client without a login gets the answer that the nodes would get when they pull: with the login of
+ * a service of that repository, or with the node's own.
+ */
+record DistributionRoute(Access access) {
+
+  CompletionStage<Response> answer(Call call) {
+    String name = call.variable("name");
+    String login = call.request().header(RegistryHeader.NAME);
+    LocalEngine engine = access.engine();
+    if (engine == null) {
+      ImageResolver resolver = access.swarm().imageResolver();
+      return (RegistryHeader.isAbsent(call)
+              ? ServiceLogins.resolve(resolver, name, storedLogins(name))
+              : resolver.resolve(name, login))
+          .thenApply(found -> json(found.orElseThrow(() -> unasked(name))));
+    }
+    return engine
+        .answer(call, login)
+        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(silent(name, failure)))
+        .thenCompose(
+            answer ->
+                answer.status() == 200 || !RegistryHeader.isAbsent(call) || !isDenial(answer)
+                    ? CompletableFuture.completedFuture(answer)
+                    : withStoredLogins(engine, name, answer));
+  }
+
+  /** Some registries hide private images, and engines tell some refusals as their own failure. */
+  private static boolean isDenial(Response.Whole answer) {
+    return answer.status() < 500
+        || Json.object(answer.body())
+            .path("message")
+            .asText()
+            .matches("(?is).*(unauthorized|denied|basic auth).*");
+  }
+
+  private CompletionStage<Response> withStoredLogins(
+      LocalEngine engine, String name, Response refusal) {
+    return ServiceLogins.resolve(engine.registry(), name, storedLogins(name))
+        .exceptionally(refusedAgain -> Optional.empty())
+        .thenApply(found -> found.map(DistributionRoute::json).orElse(refusal));
+  }
+
+  private List<String> storedLogins(String image) {
+    return ServiceLogins.of(
+        image,
+        access.local().knownView().services().stream()
+            .filter(service -> !service.isRemoved())
+            .map(Service::spec)
+            .toList());
+  }
+
+  private Throwable silent(String image, Throwable failure) {
+    return LocalEngine.isLate(failure)
+        ? new UnavailableException(
+            "the registry of "
+                + image
+                + " does not answer node "
+                + access.seat().hostname()
+                + " in time: check the registry and the node's way to it, or deploy with"
+                + " --no-resolve-image")
+        : Waiting.cause(failure);
+  }
+
+  private static ApiException unasked(String name) {
+    return new ApiException(
+        404,
+        "no registry is asked for " + name + ": each node takes the image from its own runtime");
+  }
+
+  private static Response json(ResolvedImage image) {
+    ObjectNode node = Json.object();
+    node.putObject("Descriptor")
+        .put("mediaType", image.mediaType())
+        .put("digest", image.digest())
+        .put("size", image.size());
+    ArrayNode platforms = node.putArray("Platforms");
+    image
+        .platforms()
+        .forEach(
+            each ->
+                platforms
+                    .addObject()
+                    .put("architecture", each.architecture())
+                    .put("os", each.os()));
+    return Answers.json(node);
+  }
+}
