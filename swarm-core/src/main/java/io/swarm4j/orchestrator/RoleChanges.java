@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.formation.internal.Seats;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.ManagerStatus;
 import io.swarm4j.model.Node.NodeRole;
@@ -65,6 +66,10 @@ public final class RoleChanges implements Reconciler {
   }
 
   private void consider(Transaction tx, Node node) {
+    if (control != null && Seats.hasSuccessor(node)) {
+      ReplacedNodes.consider(control, tx, node.id());
+      return;
+    }
     if (node.spec().role() == node.role() || leaving.containsKey(node.id())) {
       return;
     }

@@ -1,0 +1,159 @@
+package io.swarm4j.formation.internal;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's side of {@link Formation}: gives a member with an empty disk one of the cluster's
+ * places.
+ *
+ * <p>Such a member has forgotten its votes and its log, so it must not return under its old
+ * identity. The old node is demoted first, which takes it out of the Raft group; then a new one
+ * gets its labels and availability. The old one is deleted once its fenced tasks have ended.
+ */
+public final class Seats {
+  /** The label of a node that loses its place: its address, and later the id of its successor. */
+  private static final String REPLACED = "swarm4j.replaced";
+
+  private static final String BY = "by ";
+
+  /** How long a member that was admitted may take to come, before another gets its place. */
+  private static final Duration ARRIVAL = Duration.ofSeconds(30);
+
+  private Seats() {}
+
+  /**
+   * Admits a member, or begins to make room for it.
+   *
+   * @param address where it is found
+   * @param newNode makes its record from the spec that it inherits
+   * @return its record; null if it is to ask again, because its predecessor is being demoted
+   * @throws UnavailableException if no place is free
+   */
+  public static @Nullable Node claim(
+      Transaction tx,
+      MemberList members,
+      String address,
+      String hostname,
+      Function<NodeSpec, Node> newNode) {
+    List<Node> managers = tx.nodes().stream().filter(Seats::holdsPlace).toList();
+    Optional<Node> former =
+        managers.stream().filter(node -> address(node).equals(address)).findFirst();
+    if (former.isPresent() && isReachable(former.get())) {
+      throw new UnavailableException(
+          "node " + former.get().hostname() + " at " + address + " still counts as reachable");
+    }
+    if (former.isEmpty() && managers.size() >= members.size()) {
+      former = Optional.of(lost(managers, members, hostname, tx.now()));
+    }
+    if (former.isPresent()) {
+      Node leaving = former.get();
+      NodeSpec spec = labelled(leaving.spec(), address).withRole(NodeRole.WORKER);
+      tx.put(leaving.withSpec(spec));
+      return null;
+    }
+    List<Node> vacant = tx.nodes().stream().filter(Seats::isVacant).toList();
+    if (vacant.stream().anyMatch(node -> node.role() == NodeRole.MANAGER)) {
+      return null; // the group changes by one member at a time, and never exceeds the list
+    }
+    Optional<Node> predecessor =
+        vacant.stream()
+            .filter(node -> address.equals(label(node)) || !isListed(members, label(node)))
+            .min(Comparator.comparing((Node node) -> !address.equals(label(node))));
+    NodeSpec spec =
+        predecessor
+            .map(node -> labelled(node.spec(), null).withRole(NodeRole.MANAGER))
+            .orElse(NodeSpec.of(NodeRole.MANAGER));
+    Node admitted = tx.put(newNode.apply(spec));
+    predecessor.ifPresent(node -> tx.put(node.withSpec(labelled(node.spec(), BY + admitted.id()))));
+    return admitted;
+  }
+
+  /** The member that a newcomer at a new address replaces: its namesake, else the longest gone. */
+  private static Node lost(List<Node> managers, MemberList members, String hostname, Instant now) {
+    return managers.stream()
+        .filter(node -> !isReachable(node) && !isListed(members, address(node)))
+        .filter(
+            node ->
+                node.status().state() == NodeState.DOWN
+                    || node.status().since().plus(ARRIVAL).isBefore(now))
+        .min(
+            Comparator.comparing((Node node) -> !node.hostname().equals(hostname))
+                .thenComparing(node -> node.status().since())
+                .thenComparing(Node::id))
+        .orElseThrow(
+            () ->
+                new UnavailableException(
+                    "the cluster has its "
+                        + members.size()
+                        + " members, at "
+                        + managers.stream().map(Seats::address).sorted().toList()
+                        + "; this one takes the place of the next that is down"));
+  }
+
+  /** Whether a swarm has a voting manager for each member. */
+  public static boolean areTaken(State state, MemberList members) {
+    return state.nodes().stream()
+            .filter(Seats::holdsPlace)
+            .filter(node -> node.manager() != null && !node.manager().raft().isEmpty())
+            .count()
+        >= members.size();
+  }
+
+  /** Whether a node has lost its place, or is about to. */
+  public static boolean isReplaced(State state, NodeId id) {
+    Node node = state.node(id);
+    return node == null || (label(node) != null && node.role() == NodeRole.WORKER);
+  }
+
+  /** Whether a successor has taken over from a node, which is then only to be deleted. */
+  public static boolean hasSuccessor(Node node) {
+    String label = label(node);
+    return label != null && label.startsWith(BY) && node.role() == NodeRole.WORKER;
+  }
+
+  private static boolean holdsPlace(Node node) {
+    return node.spec().role() == NodeRole.MANAGER;
+  }
+
+  private static boolean isVacant(Node node) {
+    return label(node) != null && !holdsPlace(node) && !hasSuccessor(node);
+  }
+
+  private static boolean isListed(MemberList members, @Nullable String address) {
+    return !members.dns() && address != null && members.entries().contains(address);
+  }
+
+  private static boolean isReachable(Node node) {
+    return node.manager() != null && node.manager().reachable();
+  }
+
+  private static String address(Node node) {
+    return node.manager() == null ? "" : node.manager().address();
+  }
+
+  private static @Nullable String label(Node node) {
+    return node.spec().labels().get(REPLACED);
+  }
+
+  private static NodeSpec labelled(NodeSpec spec, @Nullable String value) {
+    Map<String, String> labels = new HashMap<>(spec.labels());
+    labels.compute(REPLACED, (key, old) -> value);
+    return spec.withLabels(labels);
+  }
+}
