@@ -197,11 +197,10 @@ public final class Swarm implements AutoCloseable {
 
   /** What this process has done for the swarm; cheap enough to be read every few seconds. */
   public Counts counts() {
-    Manager manager = engine.state().manager();
     Path directory = engine.options().dataDirectory();
     return new Counts(
-        manager.isLeading(),
-        manager.store().counts(),
+        engine.state().isLeading(),
+        engine.state().counts(),
         engine.network().traffic(),
         directory == null ? 0 : Folders.size(directory, TASK_FILES));
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.store.StoreCounts;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -49,6 +50,16 @@ public interface StateAccess {
    */
   default boolean isLed() {
     return true;
+  }
+
+  /** Whether the manager of this process leads. */
+  default boolean isLeading() {
+    return manager().isLeading();
+  }
+
+  /** What the manager of this process has done. */
+  default StoreCounts counts() {
+    return manager().store().counts();
   }
 
   /** New ids; only inside a request, which runs on a manager's loop. */

@@ -1,5 +1,10 @@
 package io.swarm4j.node;
 
+import io.swarm4j.model.Node.Availability;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.ArrayList;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
@@ -64,6 +69,9 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
+ * <p>A node that is built with {@link SwarmNodeBuilder#members(List) members} founds or joins their
+ * swarm by itself.
+ *
  * <p>On a manager the typed APIs read its own copy of the state, which is never older than what it
  * has written itself, and writes go to the leader, whichever manager that is. On a worker they are
  * refused. Thread-safe. A node is a guest in its JVM: it installs no hooks, its threads are named
@@ -75,6 +83,8 @@ public final class SwarmNode implements AutoCloseable {
   private final NodeSettings told;
   private final NodeDirectory directory;
   private final List<String> seeds;
+  private final CompletableFuture<@Nullable Void> membership = new CompletableFuture<>();
+  private volatile @Nullable ClusterMember configured;
   private volatile NodeSettings settings;
   private volatile @Nullable MemberNode member;
   private volatile @Nullable LeaderCalls awaited;
@@ -97,9 +107,16 @@ public final class SwarmNode implements AutoCloseable {
     return new SwarmNodeBuilder(dataDirectory);
   }
 
+  /** Forms a cluster with the listed members from now on. */
+  void form(MemberList members, List<String> secrets, boolean recovered) {
+    ClusterMember cluster = new ClusterMember(this, told, directory, members, secrets);
+    configured = cluster;
+    cluster.start(recovered);
+  }
+
   /** Resumes as the member that the data directory says this node is, if any. */
-  void resume() {
-    if (directory.memory() == null) {
+  synchronized void resume() {
+    if (closed || directory.memory() == null) {
       return;
     }
     if (isLocked()) {
@@ -130,8 +147,12 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   private void begin(MemberNode fresh, Runnable work) {
+    ClusterMember cluster = configured;
     try {
       fresh.alsoTry(seeds);
+      if (cluster != null) {
+        cluster.prepare(fresh);
+      }
       work.run();
       fresh.start();
       member = fresh;
@@ -139,11 +160,60 @@ public final class SwarmNode implements AutoCloseable {
       Closeables.quietly(fresh);
       throw failed;
     }
+    if (cluster != null) {
+      cluster.running(fresh);
+    } else {
+      becameMember();
+    }
   }
 
-  /** Whether this node is a member of a swarm. */
+  void becameMember() {
+    membership.complete(null);
+  }
+
+  /** The parts that run, also while a configured cluster is still forming. */
+  @Nullable MemberNode member() {
+    return member;
+  }
+
+  /** Ends a membership without telling a manager, and empties the directory. */
+  synchronized void discard() {
+    if (!closed) {
+      Closeables.quietly(member);
+      member = null;
+      directory.clear();
+      settings = told;
+    }
+  }
+
+  /** Whether this node is a member of a swarm; of a configured cluster, once that is formed. */
   public boolean isMember() {
-    return member != null;
+    ClusterMember cluster = configured;
+    return member != null && (cluster == null || cluster.isFormed());
+  }
+
+  /**
+   * Completes when this node is a member for the first time since its start. That does not need a
+   * quorum if it resumes from its data directory; {@link #troubles()} tells whether it has one.
+   *
+   * @return fails with {@link UnavailableException} if the node is closed before; what is attached
+   *     to it may block
+   */
+  public CompletionStage<@Nullable Void> whenMember() {
+    ThreadFactory threads = time().newThreads("swarm-" + hostname() + "-results");
+    return membership.isDone()
+        ? membership.copy()
+        : membership.whenCompleteAsync((done, failure) -> {}, run -> threads.newThread(run).start());
+  }
+
+  private void requireUnconfigured() {
+    ClusterMember cluster = configured;
+    if (cluster != null) {
+      throw new ConflictException(
+          "This node founds or joins the swarm of the members "
+              + cluster.members()
+              + " by itself. To init, join or leave by hand, start it without members.");
+    }
   }
 
   /** Who this node is in its swarm; empty if it is in none. */
@@ -173,9 +243,14 @@ public final class SwarmNode implements AutoCloseable {
    * @param cluster the swarm's settings
    * @throws ConflictException if it is a member of one
    */
-  public synchronized NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
+  public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
+    requireUnconfigured();
+    return found(Places.of(told.addresses()).with(options), cluster, options.availability());
+  }
+
+  synchronized NodeIdentity found(Places named, ClusterSpec cluster, Availability availability) {
     requireNoMember();
-    Places places = Places.of(told.addresses()).with(options).settle(List.of());
+    Places places = named.settle(List.of());
     NodeSettings chosen = told.with(places.inUse(), cluster);
     DataPlanes.requireAddress(chosen);
     Rehearsal.end();
@@ -189,7 +264,7 @@ public final class SwarmNode implements AutoCloseable {
         () -> new MemberNode(chosen, directory, own, nobody),
         fresh -> {
           ManagerPart part = fresh.manage(ManagerGroup.found(chosen, own, directory));
-          directory.save(bootstrap.writeFirstState(part, fresh.host(), options.availability()));
+          directory.save(bootstrap.writeFirstState(part, fresh.host(), availability));
         });
   }
 
@@ -262,6 +337,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public synchronized NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
+    requireUnconfigured();
     requireNoMember();
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
@@ -274,6 +350,17 @@ public final class SwarmNode implements AutoCloseable {
           chosen,
           places,
           Joining.join(chosen, parsed, addresses, role, options.availability(), this::waitFor));
+    } finally {
+      awaited = null;
+    }
+  }
+
+  /** Takes the place that the leader of a configured cluster has given. */
+  synchronized void settle(Places named, Joining.Result admitted) {
+    requireNoMember();
+    try {
+      Places places = named.settle(admitted.managers());
+      settle(told.with(places.inUse(), told.cluster()), places, admitted);
     } finally {
       awaited = null;
     }
@@ -337,6 +424,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws UnavailableException if this node is in no swarm, or is a manager and may not leave
    */
   public synchronized void leave(boolean force) {
+    requireUnconfigured();
     if (force && member == null && (isLocked() || directory.memory() != null)) {
       directory.clear(); // it does not run, and no manager can be told
       return;
@@ -374,6 +462,10 @@ public final class SwarmNode implements AutoCloseable {
     MemberNode present = member;
     if (present == null && isLocked()) {
       throw LockedException.keyNeeded();
+    }
+    ClusterMember cluster = configured;
+    if (cluster != null && (present == null || !cluster.isFormed())) {
+      throw cluster.absence();
     }
     if (present == null) {
       throw new UnavailableException(
@@ -522,13 +614,16 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * The swarm, as this manager sees and changes it.
+   * The swarm, as this manager sees and changes it. A node with {@link SwarmNodeBuilder#members(List)
+   * members} has it from its start: until the cluster is formed, watches wait, and reads and writes
+   * fail after 20 s with what the node waits for.
    *
    * @throws UnavailableException if this node is a worker, or in no swarm
    */
   @SuppressWarnings("deprecation") // deprecated for users only
   public Swarm swarm() {
-    return Swarm.on(host());
+    ClusterMember cluster = configured;
+    return Swarm.on(cluster == null ? host() : cluster.host());
   }
 
   /**
@@ -576,9 +671,15 @@ public final class SwarmNode implements AutoCloseable {
    */
   public List<String> troubles() {
     MemberNode present = member;
-    return present != null
-        ? present.troubles()
-        : List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
+    ClusterMember cluster = configured;
+    if (present == null && (cluster == null || closing || isLocked())) {
+      return List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
+    }
+    List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
+    if (present != null) {
+      found.addAll(present.troubles());
+    }
+    return found;
   }
 
   /** Why this manager can continue only after a restart, such as a disk that was full. */
@@ -654,8 +755,17 @@ public final class SwarmNode implements AutoCloseable {
         time(),
         "swarm-" + hostname() + "-",
         () -> {
+          ClusterMember cluster = configured;
+          if (cluster != null) {
+            cluster.stop();
+          }
           endJoin();
-          end(limit);
+          try {
+            end(limit);
+          } finally {
+            Closeables.quietly(cluster);
+            membership.completeExceptionally(new UnavailableException("this node is closed"));
+          }
         });
   }
 

@@ -1,5 +1,12 @@
 package io.swarm4j.node;
 
+import io.swarm4j.model.Fault.Code;
+import java.util.stream.Stream;
+import java.util.List;
+import io.swarm4j.node.internal.pki.ClusterSecret;
+import io.swarm4j.node.internal.formation.FormationFile;
+import io.swarm4j.node.internal.formation.MemberLists;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
@@ -41,9 +48,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SwarmNodeBuilder {
   private final Path directory;
-  private String hostname = HostFacts.describe("").hostname();
+  private @Nullable String hostname;
   private @Nullable HostPort listen;
   private List<String> managers = List.of();
+  private @Nullable MemberList members;
+  private List<String> secrets = List.of();
   private @Nullable String advertise;
   private @Nullable String dataAddress;
   private JvmImages images = JvmImages.NONE;
@@ -62,6 +71,50 @@ public final class SwarmNodeBuilder {
 
   SwarmNodeBuilder(Path directory) {
     this.directory = directory;
+  }
+
+  /**
+   * Makes this node one of a cluster whose members all have this list and the same {@link #secret}.
+   * They start in any order, and form one swarm, of which each is a manager, once all have met. A
+   * member that has lost its data directory takes its old place again.
+   *
+   * <p>A member finds its own entry by itself. It {@linkplain #listen listens} on the port of the
+   * entries by default, and uses the next one as well.
+   *
+   * @param addresses {@code HOST[:PORT]} of each member, this one included: 1, or 3 or more
+   * @throws io.swarm4j.model.InvalidSpecException if there are two, or one is there twice
+   */
+  public SwarmNodeBuilder members(List<String> addresses) {
+    members = MemberLists.of(addresses);
+    return this;
+  }
+
+  /**
+   * The same for members that a DNS name resolves to, such as that of a headless service of
+   * Kubernetes or of a compose service. Their addresses may change.
+   *
+   * @param dnsName {@code NAME[:PORT]}
+   * @param expected how many members the cluster has: 1, or 3 or more
+   * @see #members(List)
+   */
+  public SwarmNodeBuilder members(String dnsName, int expected) {
+    members = MemberLists.named(dnsName, expected);
+    return this;
+  }
+
+  /**
+   * The secret by which {@link #members(List) members} know each other. It is never sent, stored or
+   * logged. Two members need one secret in common, so you can change it in two rolling restarts:
+   * first to {@code secret(next, former)}, then to {@code secret(next)}.
+   *
+   * @param secret random text of at least 16 characters
+   * @param alsoAccepted up to three more
+   * @throws io.swarm4j.model.InvalidSpecException if one is too short
+   */
+  public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
+    Check.of("SwarmNode").present(secret, "secret").orThrow();
+    secrets = ClusterSecret.check(Stream.concat(Stream.of(secret), Stream.of(alsoAccepted)).toList());
+    return this;
   }
 
   /** The node's name; by default the machine's. */
@@ -259,19 +312,33 @@ public final class SwarmNodeBuilder {
 
   /**
    * Opens the data directory and resumes from what it holds; a node that is no member waits for
-   * {@link SwarmNode#init()} or {@link SwarmNode#join}.
+   * {@link SwarmNode#init()} or {@link SwarmNode#join}. With {@link #members(List) members} it
+   * does not wait for the others, and forms their cluster in the background.
    *
    * @throws SwarmException if the directory cannot be used, or what it holds is damaged
    */
   public SwarmNode start() {
+    return start(false);
+  }
+
+  private SwarmNode start(boolean recovered) {
     ArtifactVersions.check();
+    Check.of("SwarmNode")
+        .that(members == null || !secrets.isEmpty(), Code.MISSING, "secret", "", "a secret that all members have")
+        .that(members != null || secrets.isEmpty(), Code.MISSING, "members", "", "the members that have the secret")
+        .orThrow();
     NodeSettings settings = settings();
     NodeDirectory opened = NodeDirectory.open(directory);
-    SwarmNode node = new SwarmNode(settings, opened, managers);
+    SwarmNode node = new SwarmNode(settings, opened, members == null ? managers : members.entries());
     try {
       if (unlockKey != null && opened.isLocked()) {
         opened.unlock(unlockKey);
       }
+      if (members != null) {
+        node.form(members, secrets, recovered);
+        return node;
+      }
+      new FormationFile(directory).delete();
       node.resume();
       if (!node.isMember()) {
         Rehearsal.begin(settings);
@@ -283,15 +350,22 @@ public final class SwarmNodeBuilder {
     }
   }
 
+  private String defaultName(@Nullable HostPort listening) {
+    String machine = HostFacts.describe("").hostname();
+    return members == null || listening == null ? machine : MemberLists.hostname(members, machine, listening);
+  }
+
   private NodeSettings settings() {
+    HostPort listening = listen == null && members != null ? MemberLists.listen(members) : listen;
+    String name = hostname != null ? hostname : defaultName(listening);
     RuntimeFactory factory =
         NodeRuntimes.of(
             runtime != null ? runtime : NodeRuntimes.inJvm(images, "swarm-"), addedRuntimes);
     return new NodeSettings(
         directory,
-        hostname,
+        name,
         new NodeAddresses(
-            listen, advertise == null ? null : HostPort.parse(advertise, 0), dataAddress),
+            listening, advertise == null ? null : HostPort.parse(advertise, 0), dataAddress),
         factory,
         FailoverSettings.announce(engineLabels, failover()),
         FailoverSettings.apply(cluster, failover()),
@@ -320,7 +394,7 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNode forceNewCluster(RecoveryPlan plan) {
     recovery().forceNewCluster(plan);
-    return takeOver(start());
+    return takeOver(start(true));
   }
 
   /**
@@ -340,7 +414,7 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNode restore(Path file, String key) {
     recovery().restore(file, key);
-    return takeOver(start());
+    return takeOver(start(true));
   }
 
   private Recovery recovery() {

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.node.internal.rpc.MeetService;
 import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
@@ -188,7 +189,7 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** Listens for other nodes; they are told to wait until {@link #open}. */
-  void listen(GrpcEventLoops loops, ManagerClient client, KnownManagers known) {
+  void listen(GrpcEventLoops loops, ManagerClient client, KnownManagers known, @Nullable MeetService members) {
     PeerSearch peers = new PeerSearch(client, known, group, this::whereabouts, this::isLeaderless);
     NodeServer server =
         resources.own(
@@ -208,7 +209,8 @@ public final class ManagerPart implements AutoCloseable {
                     names,
                     () -> audit.part(settings.hostname()),
                     this::learnPeer,
-                    this::leader)));
+                    this::leader),
+                members));
     resources.own((AutoCloseable) sessions::closeAll);
     address = Advertised.address(settings, server.port());
     peers.start(manager.loop(), work);
@@ -270,6 +272,11 @@ public final class ManagerPart implements AutoCloseable {
     return manager;
   }
 
+  /** Admits nodes while this manager leads. */
+  public JoinService joins() {
+    return joins;
+  }
+
   public NodeId id() {
     return self;
   }
@@ -302,7 +309,7 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** Completes once this manager has every change that was confirmed before the call. */
-  CompletionStage<Void> caughtUp() {
+  public CompletionStage<Void> caughtUp() {
     return manager.isLeading() && isOnlyManager()
         ? CompletableFuture.completedFuture(null)
         : reads.caughtUp();

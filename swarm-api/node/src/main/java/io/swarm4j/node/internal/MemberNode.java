@@ -1,5 +1,7 @@
 package io.swarm4j.node.internal;
 
+import java.util.function.Consumer;
+import io.swarm4j.node.internal.rpc.MeetService;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
@@ -109,7 +111,6 @@ public final class MemberNode implements AutoCloseable {
   private final LeaderCalls calls;
   private final String incarnation;
   private final Renewal renewal;
-  private final AuditTrail audit;
   private final Runtime runtime;
   private final @Nullable HostDataPlane dataPlane;
   private final Agent agent;
@@ -119,6 +120,9 @@ public final class MemberNode implements AutoCloseable {
   private final AddressWatch addresses;
   private final OwnTasks tasks;
   private volatile NodeSettings settings;
+  private volatile AuditTrail audit;
+  private @Nullable MeetService members;
+  private Consumer<@Nullable Host> hostListener = any -> {};
   private @Nullable AutoCloseable following;
   private volatile @Nullable ManagerPart manager;
   private volatile @Nullable Host host;
@@ -279,6 +283,18 @@ public final class MemberNode implements AutoCloseable {
     return own.credentials().identity();
   }
 
+  /** Makes this node one of a configured cluster, which has a facade already; before all else. */
+  public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
+    members = others;
+    audit = ofFacade;
+  }
+
+  /** Tells a listener what the facade stands on, now and at each change; null on a worker. */
+  public synchronized void onHost(Consumer<@Nullable Host> listener) {
+    hostListener = listener;
+    listener.accept(host);
+  }
+
   /** Continues as a manager, or begins to be one. Blocks while files are read. */
   public synchronized ManagerPart manage(ManagerGroup group) {
     if (closed) {
@@ -290,7 +306,7 @@ public final class MemberNode implements AutoCloseable {
     Store store = part.manager().store();
     store.onLeadership(new ElectionNotice(store, agent::leaderElected));
     try {
-      part.listen(connections, client, known);
+      part.listen(connections, client, known, members);
       part.open();
       directory.update(memory -> memory.withRaft(group.address().toString(), memory.peers()));
     } catch (RuntimeException failed) {
@@ -300,6 +316,7 @@ public final class MemberNode implements AutoCloseable {
     manager = part;
     ManagerBackend backend = part.backend(runtime, client, () -> agent.hasSession());
     host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
+    hostListener.accept(host);
     followOnceCaughtUp(part);
     return part;
   }
@@ -384,6 +401,11 @@ public final class MemberNode implements AutoCloseable {
   }
 
   private EngineOptions engineOptions() {
+    return engineOptions(settings, audit);
+  }
+
+  /** The options of a node's facade. */
+  public static EngineOptions engineOptions(NodeSettings settings, AuditTrail audit) {
     return EngineOptions.named(settings.hostname(), settings.time())
         .cluster(settings.cluster())
         .placement(settings.placement())
@@ -577,6 +599,7 @@ public final class MemberNode implements AutoCloseable {
     Host facade = host;
     manager = null;
     host = null;
+    hostListener.accept(null);
     Closeables.quietly(following);
     following = null;
     Closeables.quietly(facade);

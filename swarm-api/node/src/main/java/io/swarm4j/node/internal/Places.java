@@ -37,6 +37,24 @@ public record Places(
     return new Places(inUse, named.with(options), configured, link);
   }
 
+  /**
+   * Of a member that has found itself at an entry of its list; yet to be settled. An address of its
+   * host counts as chosen, so that it follows the host's changes; any other as named.
+   */
+  public Places listedAt(HostPort entry) {
+    if (named.advertise() != null) {
+      return this;
+    }
+    boolean own =
+        named.listensAnywhere()
+            && entry.port() == named.listener().port()
+            && HostAddresses.read().usable().contains(entry.host());
+    return own
+        ? foundAt(entry.host())
+        : new Places(
+            inUse, new NodeAddresses(named.listen(), entry, named.dataAddress()), configured, link);
+  }
+
   /** At a start with the builder's present settings; yet to be settled. */
   Places reconfigured(NodeAddresses now) {
     HostPort listen = latest(now, NodeAddresses::listen);

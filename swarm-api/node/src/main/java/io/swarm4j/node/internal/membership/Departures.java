@@ -92,7 +92,8 @@ public final class Departures {
     return spec.withAvailability(Availability.DRAIN).withLabels(labels);
   }
 
-  private static NodeSpec back(NodeSpec spec) {
+  /** The spec of a node that is back from its stop. */
+  static NodeSpec back(NodeSpec spec) {
     Map<String, String> labels = new HashMap<>(spec.labels());
     labels.remove(STOPPED);
     return spec.withLabels(labels)

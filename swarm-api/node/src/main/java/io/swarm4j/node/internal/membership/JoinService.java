@@ -1,5 +1,13 @@
 package io.swarm4j.node.internal.membership;
 
+import io.swarm4j.model.Node.Availability;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Claim;
+import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Authority;
@@ -68,16 +76,41 @@ public final class JoinService {
     return manager
         .control()
         .submit(tx -> admit(tx, request))
+        .thenCompose(node -> admission(node, request.request(), request.availability()));
+  }
+
+  /**
+   * Gives a place to a member of a configured cluster, which has proved the secret.
+   *
+   * @return null if it is to ask again
+   */
+  public CompletionStage<@Nullable Admission> admit(MemberList members, Claim claim) {
+    String hostname = HostNames.require(claim.hostname());
+    String address = HostPort.parse(claim.address()).toString();
+    return manager
+        .control()
+        .submit(
+            tx ->
+                Optional.ofNullable(
+                    Seats.claim(
+                        tx,
+                        members,
+                        address,
+                        hostname,
+                        spec -> newNode(tx, hostname, Departures.back(spec), address))))
         .thenCompose(
             node ->
-                certify(node, request.request().bytes())
-                    .thenApply(
-                        certified ->
-                            new Admission(
-                                certified,
-                                node.status().address(),
-                                managers(view()),
-                                request.availability())));
+                node.isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : admission(node.get(), claim.request(), node.get().spec().availability()));
+  }
+
+  private CompletionStage<Admission> admission(
+      Node node, Payload request, Availability availability) {
+    return certify(node, request.bytes())
+        .thenApply(
+            certified ->
+                new Admission(certified, node.status().address(), managers(view()), availability));
   }
 
   private Node admit(Transaction tx, JoinRequest request) {
@@ -104,7 +137,8 @@ public final class JoinService {
     if (used.singleUse()) {
       tx.put(cluster.withAuthority(authority.without(used)));
     }
-    Node node = tx.put(newNode(tx, request, used.role()));
+    NodeSpec spec = NodeSpec.of(used.role()).withAvailability(request.availability());
+    Node node = tx.put(newNode(tx, HostNames.require(request.hostname()), spec, ""));
     admitted.put(request.request(), node.id());
     return node;
   }
@@ -124,14 +158,14 @@ public final class JoinService {
     return found;
   }
 
-  private Node newNode(Transaction tx, JoinRequest request, NodeRole role) {
+  private Node newNode(Transaction tx, String hostname, NodeSpec spec, String asManager) {
     return AgentAssembly.newNode(
         manager.control().ids().node(),
-        HostNames.require(request.hostname()),
-        NodeSpec.of(role).withAvailability(request.availability()),
+        hostname,
+        spec,
         AddressPlan.freeNodeAddress(tx),
         tx.now(),
-        new Node.ManagerStatus(false, false, ""));
+        new Node.ManagerStatus(false, false, asManager));
   }
 
   /** Gives a member a certificate for the role that it has now. */

@@ -54,7 +54,20 @@ public final class Joining {
 
   /** A membership. */
   public record Result(
-      NodeCredentials credentials, String address, List<String> managers, @Nullable Group group) {}
+      NodeCredentials credentials, String address, List<String> managers, @Nullable Group group) {
+
+    /** That of a node whose request for {@code pair} was admitted. */
+    public static Result of(KeyPair pair, Admission admission) {
+      return new Result(
+          new NodeCredentials(
+              pair.getPrivate(),
+              Certificates.parse(admission.certified().chain()),
+              new Trust(Certificates.parse(admission.certified().roots()))),
+          admission.address(),
+          admission.managers(),
+          admission.certified().group());
+    }
+  }
 
   /**
    * Asks to be admitted.
@@ -84,15 +97,7 @@ public final class Joining {
             known(managers),
             underWay,
             calls -> calls.call(NodeProtocol.JOIN, request, LIMIT));
-    Result joined =
-        new Result(
-            new NodeCredentials(
-                pair.getPrivate(),
-                Certificates.parse(admission.certified().chain()),
-                new Trust(Certificates.parse(admission.certified().roots()))),
-            admission.address(),
-            admission.managers(),
-            admission.certified().group());
+    Result joined = Result.of(pair, admission);
     if (admission.availability() != availability) {
       takeBack(settings, joined);
       throw new ConflictException(

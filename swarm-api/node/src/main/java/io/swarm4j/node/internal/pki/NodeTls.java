@@ -99,6 +99,14 @@ public final class NodeTls {
     return client(new OwnKey(own), new OneNode(own, time, other));
   }
 
+  /**
+   * For a member that greets another one. It takes any certificate, to which the proofs of the
+   * {@link ClusterSecret} are then bound.
+   */
+  public static SslContext meeting(Source own) {
+    return client(new OwnKey(own), new JudgedLater());
+  }
+
   /** For a node that joins and knows nothing but a token. */
   public static Supplier<SslContext> joining(JoinToken token, Time time) {
     SslContext context = client(null, new ManagersByToken(token, time));

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.rpc;
 
+import io.swarm4j.formation.internal.Standing;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -102,6 +103,15 @@ public final class NodeProtocol {
   /** Gives the addresses of such a container back. */
   public static final MethodDescriptor<DetachRequest, Done> DETACH =
       method("Detach", MethodType.UNARY, DetachRequest.class, Done.class);
+
+  /** The service of members that are configured with a list and a secret. */
+  static final String MEMBER_SERVICE = "swarm4j.Member";
+
+  /** Asks another member what it has, or for a place. The secret is proved, not a certificate. */
+  static final MethodDescriptor<ToMember, FromMember> MEET =
+      method("Meet", MethodType.BIDI_STREAMING, ToMember.class, FromMember.class).toBuilder()
+          .setFullMethodName(MEMBER_SERVICE + "/Meet")
+          .build();
 
   private NodeProtocol() {}
 
@@ -296,4 +306,37 @@ public final class NodeProtocol {
 
   /** Nothing more to say. */
   public record Done(long revision) {}
+
+  /**
+   * A member's one message to another.
+   *
+   * @param proofs one for each secret that it has
+   */
+  public record ToMember(Payload nonce, Greeting greeting, List<Payload> proofs) {}
+
+  /** First the nonce alone; then, to a caller that has proved the secret, reply and proof. */
+  public record FromMember(Payload nonce, @Nullable Reply reply, @Nullable Payload proof) {}
+
+  /**
+   * What a member says about itself.
+   *
+   * @param node its identity; null if it has none
+   * @param claim null unless it asks for a place
+   */
+  public record Greeting(Standing standing, @Nullable NodeId node, @Nullable Claim claim) {}
+
+  /**
+   * Asks the leader for a place in the cluster.
+   *
+   * @param address where the caller is found
+   * @param request a PKCS#10 request for its key
+   */
+  public record Claim(String address, String hostname, Payload request) {}
+
+  /**
+   * What the greeted member says.
+   *
+   * @param admission null unless a place was claimed and is free
+   */
+  public record Reply(Standing standing, @Nullable Admission admission) {}
 }

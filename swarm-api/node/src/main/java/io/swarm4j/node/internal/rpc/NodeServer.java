@@ -1,5 +1,8 @@
 package io.swarm4j.node.internal.rpc;
 
+import org.jspecify.annotations.Nullable;
+import java.util.ArrayList;
+import java.util.List;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
@@ -80,8 +83,9 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /**
-   * Listens.
+   * Listens as a manager.
    *
+   * @param members answers the other members of a configured cluster; null if there is none
    * @throws UnavailableException if the address is taken or not of this machine
    */
   public static NodeServer start(
@@ -89,7 +93,8 @@ public final class NodeServer implements AutoCloseable {
       SslContext tls,
       GrpcEventLoops loops,
       AuthInterceptor authentication,
-      Calls calls) {
+      Calls calls,
+      @Nullable MeetService members) {
     ServerServiceDefinition service =
         ServerServiceDefinition.builder("swarm4j.Node")
             .addMethod(NodeProtocol.JOIN, unary(calls::join, calls))
@@ -108,6 +113,28 @@ public final class NodeServer implements AutoCloseable {
             .addMethod(NodeProtocol.STREAMS, calls.streams())
             .build();
     UnauthenticatedCallLimiter limiter = new UnauthenticatedCallLimiter(loops.group());
+    List<ServerServiceDefinition> services = new ArrayList<>();
+    services.add(ServerInterceptors.intercept(service, limiter, authentication));
+    if (members != null) {
+      services.add(ServerInterceptors.intercept(members.definition(), limiter));
+    }
+    return start(address, tls, loops, limiter, services);
+  }
+
+  /** Listens for the other members of a configured cluster alone. */
+  public static NodeServer start(
+      InetSocketAddress address, SslContext tls, GrpcEventLoops loops, MeetService members) {
+    UnauthenticatedCallLimiter limiter = new UnauthenticatedCallLimiter(loops.group());
+    ServerServiceDefinition service = ServerInterceptors.intercept(members.definition(), limiter);
+    return start(address, tls, loops, limiter, List.of(service));
+  }
+
+  private static NodeServer start(
+      InetSocketAddress address,
+      SslContext tls,
+      GrpcEventLoops loops,
+      UnauthenticatedCallLimiter limiter,
+      List<ServerServiceDefinition> services) {
     Server server =
         NettyServerBuilder.forAddress(address)
             .sslContext(tls)
@@ -122,7 +149,7 @@ public final class NodeServer implements AutoCloseable {
             .maxInboundMessageSize(LARGEST_MESSAGE)
             .maxInboundMetadataSize(LARGEST_HEADERS)
             .addStreamTracerFactory(limiter)
-            .addService(ServerInterceptors.intercept(service, limiter, authentication))
+            .addServices(services)
             .build();
     try {
       return new NodeServer(server.start());
@@ -140,7 +167,7 @@ public final class NodeServer implements AutoCloseable {
   }
 
   /** Without the name and number that the system call has put before it. */
-  private static String reason(Throwable refused) {
+  static String reason(Throwable refused) {
     String message = String.valueOf(refused.getMessage());
     return message.substring(message.lastIndexOf(": ") + 1).strip();
   }

@@ -1,0 +1,464 @@
+package io.swarm4j.node;
+
+import org.slf4j.event.Level;
+import io.swarm4j.node.internal.Advertised;
+import io.swarm4j.node.internal.Places;
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.event.AuditTrail;
+import io.swarm4j.formation.internal.Formation;
+import io.swarm4j.formation.internal.MemberList;
+import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.Standing;
+import io.swarm4j.formation.internal.Standing.Activity;
+import io.swarm4j.formation.internal.Standing.Phase;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.ManagerPart;
+import io.swarm4j.node.internal.MemberNode;
+import io.swarm4j.node.internal.NodeDirectory;
+import io.swarm4j.node.internal.NodeDirectory.Memory;
+import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.formation.DeferredBackend;
+import io.swarm4j.node.internal.formation.FormationFile;
+import io.swarm4j.node.internal.formation.MemberLists;
+import io.swarm4j.node.internal.membership.Bootstrap;
+import io.swarm4j.node.internal.membership.Joining;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.ClusterSecret;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.rpc.GrpcEventLoops;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.node.internal.rpc.MeetClient;
+import io.swarm4j.node.internal.rpc.MeetService;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Claim;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Greeting;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Reply;
+import io.swarm4j.node.internal.rpc.NodeServer;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.security.KeyPair;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node as one of a configured list of members: carries out on the node, its disk and the network
+ * what {@link Formation} decides, and answers the other members. Thread-safe.
+ */
+final class ClusterMember implements Formation.Member, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
+
+  private final Closeables resources = new Closeables();
+  private final long instance = Chance.secure().nextLong();
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final Set<String> otherSecrets = ConcurrentHashMap.newKeySet();
+  private final SwarmNode node;
+  private final NodeSettings settings;
+  private final NodeDirectory directory;
+  private final MemberList members;
+  private final HostPort listen;
+
+  /** The address that the builder was given for this member; null if none. */
+  private final @Nullable String advertised;
+
+  private final FormationFile file;
+  private final NodeCredentials unsigned;
+  private final GrpcEventLoops connections;
+  private final BlockingWork work;
+  private final MeetClient client;
+  private final MeetService service;
+  private final Formation formation;
+  private final DeferredBackend backend;
+  private final Host host;
+  private volatile Phase phase = Phase.EMPTY;
+  private volatile @Nullable NodeIdentity identity;
+  private volatile boolean closing;
+
+  /** Answers other members on the node's port while no manager does. */
+  private @Nullable NodeServer standIn;
+
+  ClusterMember(
+      SwarmNode node,
+      NodeSettings settings,
+      NodeDirectory directory,
+      MemberList members,
+      List<String> secrets) {
+    this.node = node;
+    this.settings = settings;
+    this.directory = directory;
+    this.members = members;
+    NodeSettings settled =
+        settings.with(
+            Places.of(settings.addresses()).settle(members.entries()).inUse(), settings.cluster());
+    listen = settled.listen();
+    advertised =
+        settings.addresses().advertise() == null
+            ? null
+            : Advertised.address(settled, listen.port()).toString();
+    file = new FormationFile(settings.directory());
+    unsigned = Bootstrap.trial(settings).credentials();
+    ClusterSecret secret = new ClusterSecret(secrets);
+    Time time = settings.time();
+    String name = "swarm-" + settings.hostname() + "-cluster";
+    connections = resources.own(new GrpcEventLoops(name + "-net", time));
+    Loop loop = resources.own(time.newLoop(name));
+    work = resources.own(new BlockingWork(time, name + "-work", loop));
+    client = resources.own(new MeetClient(secret, unsigned, connections));
+    service = new MeetService(secret, time, this::reply);
+    formation = new Formation(loop, this);
+    backend = new DeferredBackend(loop, new Waiting(time), this::absence);
+    AuditTrail audit = new AuditTrail(time.now());
+    host =
+        resources.own(
+            new Host(MemberNode.engineOptions(settings, audit), loop, backend, backend, backend));
+  }
+
+  /**
+   * Resumes from the disk, or listens for the other members.
+   *
+   * @param recovered whether the operator has just made this directory that of the cluster
+   */
+  void start(boolean recovered) {
+    if (recovered) {
+      file.save(Phase.FORMED, members);
+    } else if (file.phase() == Phase.ENTERING) {
+      directory.clear();
+      file.delete();
+    }
+    Memory memory = directory.memory();
+    phase = memory == null ? Phase.EMPTY : file.phase();
+    if (memory != null && (directory.isLocked() || isOfThisList(memory))) {
+      node.resume();
+      return;
+    }
+    identity = memory == null ? null : directory.credentials().identity();
+    listen();
+    startFormation();
+  }
+
+  /** A state of other members could be a second swarm, so the listed ones are asked first. */
+  private boolean isOfThisList(Memory memory) {
+    return file.hasList(members)
+        || memory.managers().stream().filter(members.entries()::contains).count()
+            >= members.majority();
+  }
+
+  private void startFormation() {
+    if (!started.getAndSet(true)) {
+      formation.start();
+    }
+  }
+
+  /** Has a node that is about to start answer the other members. */
+  void prepare(MemberNode fresh) {
+    fresh.shareWith(service, host.options().audit());
+  }
+
+  /** The node has become a member, or resumed as one. */
+  void running(MemberNode member) {
+    identity = member.identity();
+    if (phase == Phase.FORMED) {
+      open(member);
+    }
+    startFormation();
+  }
+
+  private void open(MemberNode member) {
+    if (phase != Phase.FORMED || !file.hasList(members)) {
+      file.save(Phase.FORMED, members);
+    }
+    phase = Phase.FORMED;
+    member.onHost(backend::use);
+    node.becameMember();
+  }
+
+  /** What the application's one facade stands on. */
+  Host host() {
+    return host;
+  }
+
+  boolean isFormed() {
+    return phase == Phase.FORMED;
+  }
+
+  MemberList members() {
+    return members;
+  }
+
+  List<String> troubles() {
+    return formation.troubles();
+  }
+
+  UnavailableException absence() {
+    return new UnavailableException(
+        closing
+            ? "this node is closed"
+            : "this member is not part of its cluster yet: " + String.join("; ", node.troubles()));
+  }
+
+  @Override
+  public Standing standing() {
+    Phase now = phase;
+    NodeIdentity own = identity;
+    String swarm = own == null ? "" : own.cluster().toString();
+    return new Standing(instance, members, now, swarm, activity(), false);
+  }
+
+  private Activity activity() {
+    MemberNode member = node.member();
+    if (member == null) {
+      return Activity.STOPPED;
+    }
+    ManagerPart part = member.manager();
+    if (part != null && part.manager().isLeading()) {
+      return Activity.LEADING;
+    }
+    return part != null && member.troubles().isEmpty() ? Activity.FOLLOWING : Activity.LEADERLESS;
+  }
+
+  private @Nullable ManagerPart manager() {
+    MemberNode member = node.member();
+    return member == null ? null : member.manager();
+  }
+
+  @Override
+  public boolean seesAllMembers() {
+    ManagerPart part = manager();
+    return part != null && Seats.areTaken(part.view(), members);
+  }
+
+  @Override
+  public CompletionStage<List<String>> addresses() {
+    return work.call(
+        () -> {
+          List<String> addresses = MemberLists.resolve(members);
+          MemberNode member = node.member();
+          if (member != null) {
+            member.alsoTry(addresses); // so that all may have moved at once
+          }
+          return addresses;
+        });
+  }
+
+  @Override
+  public CompletionStage<Standing> ask(String address) {
+    if (address.equals(advertised)) {
+      return CompletableFuture.completedFuture(standing()); // it may not reach itself there
+    }
+    return meet(address, null)
+        .whenComplete((reply, failure) -> noteSecret(address, failure))
+        .thenApply(Reply::standing);
+  }
+
+  private void noteSecret(String address, @Nullable Throwable failure) {
+    if (failure == null) {
+      otherSecrets.remove(address);
+    } else if (Waiting.cause(failure) instanceof PermissionDeniedException
+        && otherSecrets.add(address)) {
+      warn(address + " has another secret than this member: configure the same on all");
+    }
+  }
+
+  private CompletionStage<Reply> meet(String address, @Nullable Claim claim) {
+    NodeIdentity own = identity;
+    Greeting greeting = new Greeting(standing(), own == null ? null : own.node(), claim);
+    return work.call(() -> client.meet(HostPort.parse(address), greeting))
+        .thenCompose(reply -> reply);
+  }
+
+  private Places at(String entry) {
+    return Places.of(settings.addresses()).listedAt(HostPort.parse(entry));
+  }
+
+  @Override
+  public CompletionStage<?> found(String ownAddress) {
+    return step(
+        () -> {
+          LOG.info("all members of {} are empty: this one founds their swarm", members);
+          enter(() -> node.found(at(ownAddress), settings.cluster(), Availability.ACTIVE));
+        });
+  }
+
+  @Override
+  public CompletionStage<?> join(String leader, String ownAddress) {
+    String address = advertised == null ? ownAddress : advertised;
+    return step(
+        () -> {
+          KeyPair pair = CertificateAuthority.newKey();
+          Payload request = new Payload(CertificateAuthority.request(pair));
+          Reply reply = claim(leader, new Claim(address, settings.hostname(), request));
+          Admission admission = reply.admission();
+          if (admission == null) {
+            throw new UnavailableException("waits until " + leader + " has made room for it");
+          }
+          enter(() -> node.settle(at(ownAddress), Joining.Result.of(pair, admission)));
+          if (reply.standing().phase() == Phase.FORMED) {
+            openMember();
+          }
+        });
+  }
+
+  private Reply claim(String leader, Claim claim) {
+    try {
+      return Joining.await(meet(leader, claim));
+    } catch (UnavailableException refused) {
+      throw new UnavailableException(
+          "waits for a place from " + leader + ": " + refused.getMessage(), refused);
+    }
+  }
+
+  /** Until the file says that this has succeeded, a restart begins with an empty directory. */
+  private void enter(Runnable entry) {
+    file.save(Phase.ENTERING, members);
+    phase = Phase.ENTERING;
+    try {
+      stopListening();
+      entry.run();
+      file.save(Phase.FORMING, members);
+      phase = Phase.FORMING;
+    } catch (RuntimeException failed) {
+      if (!closing) {
+        empty();
+      }
+      throw failed;
+    }
+  }
+
+  private void empty() {
+    phase = Phase.EMPTY;
+    identity = null;
+    backend.use(null);
+    node.discard();
+    file.delete();
+    listen();
+  }
+
+  @Override
+  public CompletionStage<?> confirm() {
+    return step(this::openMember);
+  }
+
+  private void openMember() {
+    MemberNode member = node.member();
+    if (member != null) {
+      open(member);
+      LOG.info("this node is a member of the cluster {}", members);
+    }
+  }
+
+  @Override
+  public CompletionStage<?> resume() {
+    return step(
+        () -> {
+          try {
+            stopListening();
+            node.resume();
+          } catch (RuntimeException failed) {
+            listen();
+            throw failed;
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<?> discard(String why) {
+    return step(
+        () -> {
+          LOG.warn("this member gives up its copy of the state and joins anew: {}", why);
+          file.save(Phase.ENTERING, members);
+          empty();
+        });
+  }
+
+  @Override
+  public void warn(String conflict) {
+    LOG.warn("{}", conflict);
+  }
+
+  @Override
+  public void failed(String reason) {
+    if (!closing) {
+      LOG.atLevel(reason.startsWith("waits") ? Level.INFO : Level.WARN)
+          .log("this member is not part of its cluster yet: {}", reason);
+    }
+  }
+
+  private CompletionStage<?> step(Runnable step) {
+    return work.call(
+        () -> {
+          if (closing) {
+            throw absence();
+          }
+          step.run();
+          return phase;
+        });
+  }
+
+  private synchronized void listen() {
+    if (standIn == null && !closing) {
+      standIn =
+          NodeServer.start(
+              listen.resolve(), NodeTls.server(() -> unsigned), connections, service);
+    }
+  }
+
+  private synchronized void stopListening() {
+    Closeables.quietly(standIn);
+    standIn = null;
+  }
+
+  private CompletionStage<Reply> reply(Greeting greeting) {
+    Standing caller = greeting.standing();
+    formation.greetedBy(caller.instance());
+    Standing own = standing();
+    ManagerPart part = own.activity() == Activity.LEADING ? manager() : null;
+    Claim claim = greeting.claim();
+    if (claim != null) {
+      if (part == null || !caller.members().equals(members)) {
+        throw new UnavailableException("it does not lead the cluster " + caller.members());
+      }
+      return part.joins().admit(members, claim).thenApply(admission -> new Reply(own, admission));
+    }
+    NodeId asker = greeting.node();
+    if (part == null
+        || asker == null
+        || !caller.swarm().equals(own.swarm())
+        || !Seats.isReplaced(part.view(), asker)) {
+      return CompletableFuture.completedFuture(new Reply(own, null));
+    }
+    return part.caughtUp() // a former leader may not have heard of the asker yet
+        .thenApply(
+            now ->
+                new Reply(Seats.isReplaced(part.view(), asker) ? own.replacingAsker() : own, null));
+  }
+
+  /** Begins no further step, before the node closes. */
+  void stop() {
+    closing = true;
+    backend.end();
+    stopListening();
+  }
+
+  /** Ends all else, after the node has closed. */
+  @Override
+  public void close() {
+    stop();
+    resources.close();
+  }
+}

@@ -1,0 +1,141 @@
+package io.swarm4j.node.internal.pki;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.time.Chance;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.Certificate;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The secrets by which the members of a cluster know each other, and the proofs of them.
+ *
+ * <p>A proof is an HMAC-SHA-256, under a key that PBKDF2 derives from a secret, over the prover's
+ * side, a nonce of each side, and the certificates of both ends of the TLS connection (as in
+ * SCRAM's channel binding, RFC 5802 and 5929). TLS has shown that each end owns the key of its
+ * certificate, so a proof is void on every other connection. Thread-safe.
+ */
+public final class ClusterSecret {
+  private static final int SHORTEST = 16;
+  private static final int MOST = 4;
+  private static final int ITERATIONS = 100_000;
+  private static final int NONCE_BYTES = 32;
+  private static final String HMAC = "HmacSHA256";
+  private static final byte[] SALT = "swarm4j cluster secret 1".getBytes(UTF_8);
+
+  private final List<SecretKeySpec> keys;
+
+  /** Who proves, so that a proof cannot be sent back as the answer. */
+  public enum Side {
+    CLIENT,
+    SERVER
+  }
+
+  /** What a proof is bound to. */
+  public record Session(
+      Certificate client, Certificate server, Payload clientNonce, Payload serverNonce) {}
+
+  /** Derives the keys of secrets that {@link #check} has accepted; takes about 0.1 s for each. */
+  public ClusterSecret(List<String> secrets) {
+    keys = secrets.stream().map(ClusterSecret::derive).toList();
+  }
+
+  /**
+   * Refuses secrets that are unfit, without showing them.
+   *
+   * @return the secrets without the white space around them, which files often add
+   */
+  public static List<String> check(List<String> secrets) {
+    List<String> stripped = secrets.stream().map(String::strip).distinct().toList();
+    Check check = Check.of("SwarmNode");
+    for (String each : stripped) {
+      check.that(
+          each.length() >= SHORTEST,
+          "secret",
+          each.length() + " characters",
+          "at least " + SHORTEST + " characters, such as the output of `openssl rand -hex 32`");
+      check.that(
+          !each.matches("\\$\\{.*}"),
+          "secret",
+          "an unresolved placeholder",
+          "the secret itself: set the variable that the placeholder names");
+    }
+    check
+        .that(stripped.size() <= MOST, "secret", stripped.size() + " secrets", "at most " + MOST)
+        .orThrow();
+    return stripped;
+  }
+
+  public static Payload nonce() {
+    Chance chance = Chance.secure();
+    ByteBuffer bytes = ByteBuffer.allocate(NONCE_BYTES);
+    while (bytes.hasRemaining()) {
+      bytes.putLong(chance.nextLong());
+    }
+    return new Payload(bytes.array());
+  }
+
+  /** One proof for each secret. */
+  public List<Payload> prove(Side side, Session session) {
+    return keys.stream().map(key -> proof(key, side, session)).toList();
+  }
+
+  /**
+   * Checks the proofs of the other side.
+   *
+   * @return the proof that answers them, of the first secret that both have; null if they have none
+   *     in common
+   */
+  public @Nullable Payload verify(Side other, Session session, List<Payload> proofs) {
+    for (SecretKeySpec key : keys) {
+      byte[] expected = proof(key, other, session).bytes();
+      if (proofs.stream()
+          .limit(MOST)
+          .anyMatch(each -> MessageDigest.isEqual(expected, each.bytes()))) {
+        return proof(key, other == Side.CLIENT ? Side.SERVER : Side.CLIENT, session);
+      }
+    }
+    return null;
+  }
+
+  private static SecretKeySpec derive(String secret) {
+    try {
+      PBEKeySpec spec = new PBEKeySpec(secret.toCharArray(), SALT, ITERATIONS, 256);
+      return new SecretKeySpec(
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256").generateSecret(spec).getEncoded(),
+          HMAC);
+    } catch (GeneralSecurityException missing) {
+      throw new SwarmException("this JVM cannot derive a key from the cluster's secret", missing);
+    }
+  }
+
+  private static Payload proof(SecretKeySpec key, Side side, Session session) {
+    try {
+      Mac mac = Mac.getInstance(HMAC);
+      mac.init(key);
+      for (byte[] part :
+          List.of(
+              side.name().getBytes(UTF_8),
+              session.client().getEncoded(),
+              session.server().getEncoded(),
+              session.clientNonce().bytes(),
+              session.serverNonce().bytes())) {
+        mac.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
+        mac.update(part);
+      }
+      return new Payload(mac.doFinal());
+    } catch (GeneralSecurityException missing) {
+      throw new SwarmException("this JVM cannot prove the cluster's secret", missing);
+    }
+  }
+}

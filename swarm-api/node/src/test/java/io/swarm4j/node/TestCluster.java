@@ -1,0 +1,138 @@
+package io.swarm4j.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.internal.Folders;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.store.View;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Members with one configuration, in this JVM, on free ports of loopback. */
+public final class TestCluster implements AutoCloseable {
+  public static final String SECRET = "correct horse battery staple";
+
+  private final Path root;
+  private final TestNodes nodes;
+  final List<String> addresses;
+
+  TestCluster(Path root, int size) {
+    this.root = root;
+    this.nodes = new TestNodes(root);
+    this.addresses = freeAddresses(size);
+  }
+
+  /** Addresses, sorted, whose port and the next are free, and below those that systems give out. */
+  public static List<String> freeAddresses(int count) {
+    List<String> found = new ArrayList<>();
+    int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
+    for (; found.size() < count; port += 3) {
+      if (isFree(port) && isFree(port + 1)) {
+        found.add("127.0.0.1:" + port);
+      }
+    }
+    return found;
+  }
+
+  private static boolean isFree(int port) {
+    try (ServerSocket probe = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      return probe.isBound();
+    } catch (IOException taken) {
+      return false;
+    }
+  }
+
+  SwarmNodeBuilder builder(int member) {
+    return nodes
+        .builder("m" + member)
+        .listen(addresses.get(member))
+        .members(addresses)
+        .secret(SECRET);
+  }
+
+  SwarmNode start(int member) {
+    return start(builder(member));
+  }
+
+  SwarmNode start(SwarmNodeBuilder builder) {
+    return nodes.own(builder.start());
+  }
+
+  /** Starts all members, and waits until they are one healthy swarm. */
+  List<SwarmNode> startAll() {
+    List<SwarmNode> all = new ArrayList<>();
+    for (int member = 0; member < addresses.size(); member++) {
+      all.add(start(member));
+    }
+    awaitWhole(all);
+    return all;
+  }
+
+  Path directory(int member) {
+    return root.resolve("m" + member);
+  }
+
+  void loseDisk(int member) {
+    try {
+      Folders.delete(directory(member));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  /** Waits until a swarm has these nodes as its reachable managers, and no other nodes. */
+  static void awaitWhole(List<SwarmNode> members) {
+    for (SwarmNode member : members) {
+      await(() -> member.troubles().isEmpty(), member::troubles);
+    }
+    SwarmNode first = members.get(0);
+    await(
+        () -> isWhole(first.swarm().knownView(), members), () -> first.swarm().knownView().nodes());
+  }
+
+  private static boolean isWhole(View view, List<SwarmNode> members) {
+    return view.nodes().size() == members.size()
+        && members.stream().map(each -> view.node(each.id())).allMatch(TestCluster::takesPart);
+  }
+
+  private static boolean takesPart(Node node) {
+    return node != null
+        && node.status().state() == NodeState.READY
+        && node.manager() != null
+        && node.manager().reachable();
+  }
+
+  /** Waits until one of a member's troubles has all of {@code parts}. */
+  static void awaitTrouble(SwarmNode member, String... parts) {
+    await(
+        () ->
+            member.troubles().stream()
+                .anyMatch(trouble -> List.of(parts).stream().allMatch(trouble::contains)),
+        member::troubles);
+  }
+
+  /** Troubles have no watch, so they are polled. */
+  public static void await(BooleanSupplier condition, Supplier<Object> otherwise) {
+    long end = System.nanoTime() + TestNodes.LIMIT.toNanos();
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - end).as(() -> "still " + otherwise.get()).isNegative();
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+    }
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+}
