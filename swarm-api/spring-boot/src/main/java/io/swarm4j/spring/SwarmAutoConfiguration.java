@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import java.util.function.BiConsumer;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
 import java.util.function.Supplier;
@@ -42,28 +43,33 @@ public class SwarmAutoConfiguration {
     if (settings.dataDirectory() != null) {
       builder.dataDirectory(settings.dataDirectory());
     }
-    for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, JvmImage.class)) {
-      addImage(builder, beans, name);
-    }
+    forEachImage(beans, builder::image);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.start();
+  }
+
+  /** Hands each bean that is an image to {@code register}, with its name. */
+  static void forEachImage(ListableBeanFactory beans, BiConsumer<String, JvmImage> register) {
+    for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, JvmImage.class)) {
+      addImage(register, beans, name);
+    }
   }
 
   /**
    * Makes the bean now if that is possible, so that Spring destroys it after the swarm. A bean that
    * needs the swarm, directly or through others, is looked up when a task starts.
    */
-  private static void addImage(Swarm.Builder builder, ListableBeanFactory beans, String name) {
+  private static void addImage(BiConsumer<String, JvmImage> register, ListableBeanFactory beans, String name) {
     try {
       if (beans.getBean(name) instanceof JvmImage image) { // a bean method may return null
-        builder.image(name, image);
+        register.accept(name, image);
       }
     } catch (BeanCreationException failed) {
       if (!(failed.getMostSpecificCause() instanceof BeanCurrentlyInCreationException)) {
         throw failed;
       }
       Supplier<JvmImage> later = SingletonSupplier.of(() -> beans.getBean(name, JvmImage.class));
-      builder.image(name, task -> later.get().run(task));
+      register.accept(name, task -> later.get().run(task));
     }
   }
 }

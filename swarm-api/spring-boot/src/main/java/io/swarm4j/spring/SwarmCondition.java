@@ -14,12 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a swarm is, as a health indicator tells it.
  *
- * @param up false if a service has no task that answers, or a published port is not open
+ * @param up false if the cluster has no quorum, a service has no task that answers, or a published port is not open
  * @param details for each service, how many of its tasks are ready; and what else is wrong
  */
 record SwarmCondition(boolean up, Map<String, Object> details) {
 
-  static SwarmCondition of(Swarm swarm) {
+  /** The condition of a swarm, whose state is not read while its member has {@code troubles}. */
+  static SwarmCondition of(Swarm swarm, List<String> troubles) {
+    if (!troubles.isEmpty()) {
+      return new SwarmCondition(false, Map.of("cluster", troubles));
+    }
     Map<String, Object> details = new LinkedHashMap<>();
     boolean up = true;
     try {

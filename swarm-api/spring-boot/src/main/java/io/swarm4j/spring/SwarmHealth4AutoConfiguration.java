@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import org.springframework.beans.factory.annotation.Autowired;
 import io.swarm4j.Swarm;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -16,6 +17,8 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnBean(Swarm.class)
 @ConditionalOnProperty(name = "management.health.swarm.enabled", matchIfMissing = true)
 public class SwarmHealth4AutoConfiguration {
+  @Autowired(required = false)
+  private ClusterTroubles troubles = ClusterTroubles.NONE;
 
   /** For Spring. */
   public SwarmHealth4AutoConfiguration() {}
@@ -25,7 +28,7 @@ public class SwarmHealth4AutoConfiguration {
   @ConditionalOnMissingBean(name = "swarmHealthIndicator")
   public HealthIndicator swarmHealthIndicator(Swarm swarm) {
     return () -> {
-      SwarmCondition condition = SwarmCondition.of(swarm);
+      SwarmCondition condition = SwarmCondition.of(swarm, troubles.now());
       Health.Builder health = condition.up() ? Health.up() : Health.down();
       return health.withDetails(condition.details()).build();
     };

@@ -1,0 +1,136 @@
+package io.swarm4j.spring;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault.Code;
+import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.SwarmNodeBuilder;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Makes the application a member of a cluster, if it has any property below {@code
+ * swarm4j.cluster}. Beans of type {@code Consumer<SwarmNodeBuilder>} set what no property does.
+ */
+@AutoConfiguration(before = SwarmAutoConfiguration.class)
+@Conditional(SwarmClusterAutoConfiguration.Configured.class)
+@EnableConfigurationProperties({SwarmProperties.class, ClusterProperties.class})
+class SwarmClusterAutoConfiguration {
+
+  /** Whether there is such a property; fails rather than leave each copy with a swarm of its own. */
+  static final class Configured implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      ConfigurationPropertyName prefix = ConfigurationPropertyName.of(ClusterProperties.PREFIX);
+      for (ConfigurationPropertySource source :
+          ConfigurationPropertySources.get(context.getEnvironment())) {
+        if (source.containsDescendantOf(prefix) == ConfigurationPropertyState.PRESENT) {
+          if (!ClassUtils.isPresent("io.swarm4j.node.SwarmNode", context.getClassLoader())) {
+            throw new IllegalStateException(
+                "the properties below " + prefix + " need the dependency io.swarm4j:swarm-node");
+          }
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** The application's member. It does not wait for the others. */
+  @Bean(destroyMethod = "close")
+  @ConditionalOnMissingBean
+  SwarmNode swarmNode(
+      SwarmProperties swarm,
+      ClusterProperties cluster,
+      ListableBeanFactory beans,
+      ObjectProvider<Consumer<SwarmNodeBuilder>> customizers) {
+    check(swarm, cluster);
+    if (beans.getBeanNamesForType(SwarmCustomizer.class).length > 0) {
+      LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
+          .warn("a SwarmCustomizer has no effect on a cluster: use a Consumer<SwarmNodeBuilder>");
+    }
+    SwarmNodeBuilder builder =
+        SwarmNode.builder(Objects.requireNonNull(swarm.dataDirectory()))
+            .publishOnLocalhost(swarm.publishOnLocalhost());
+    apply(cluster, builder);
+    JvmImages.Builder images = JvmImages.builder();
+    SwarmAutoConfiguration.forEachImage(beans, images::image);
+    builder.images(images.build());
+    customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
+    return builder.start();
+  }
+
+  private static void check(SwarmProperties swarm, ClusterProperties cluster) {
+    boolean named = cluster.dnsName() != null;
+    String alone = "no such property in a cluster, where each process is one manager";
+    Check.of("swarm4j")
+        .that(
+            named == cluster.members().isEmpty(),
+            "cluster.members",
+            cluster.members(),
+            "either the addresses of all members, or swarm4j.cluster.dns-name")
+        .that(
+            named == (cluster.expected() != null),
+            "cluster.expected",
+            cluster.expected() == null ? "" : cluster.expected(),
+            "the number of members with swarm4j.cluster.dns-name, and only with that")
+        .that(cluster.secret() != null, Code.MISSING, "cluster.secret", "", "a shared secret")
+        .that(
+            swarm.dataDirectory() != null,
+            Code.MISSING,
+            "data-directory",
+            "",
+            "a directory of this member's own")
+        .that(swarm.managers() == 1, "managers", swarm.managers(), alone)
+        .that(swarm.workers() == 0, "workers", swarm.workers(), alone)
+        .orThrow();
+  }
+
+  private static void apply(ClusterProperties cluster, SwarmNodeBuilder builder) {
+    if (cluster.dnsName() != null) {
+      builder.members(cluster.dnsName(), Objects.requireNonNull(cluster.expected()));
+    } else {
+      builder.members(cluster.members());
+    }
+    builder.secret(
+        Objects.requireNonNull(cluster.secret()), cluster.acceptedSecrets().toArray(String[]::new));
+    if (cluster.listen() != null) {
+      builder.listen(cluster.listen());
+    }
+    if (cluster.advertise() != null) {
+      builder.advertise(cluster.advertise());
+    }
+    if (cluster.hostname() != null) {
+      builder.hostname(cluster.hostname());
+    }
+  }
+
+  /** The cluster's swarm, which ends with the member. */
+  @Bean(destroyMethod = "")
+  @ConditionalOnMissingBean
+  Swarm swarm(SwarmNode node) {
+    return node.swarm();
+  }
+
+  @Bean
+  ClusterTroubles swarmClusterTroubles(SwarmNode node) {
+    return node::troubles;
+  }
+}

@@ -1,0 +1,130 @@
+package io.swarm4j.spring;
+
+import static io.swarm4j.node.TestCluster.SECRET;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.agent.jvm.JvmImage;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.SwarmNodeBuilder;
+import io.swarm4j.node.TestCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.test.util.TestPropertyValues;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+
+@Timeout(120)
+class SwarmClusterAutoConfigurationTest {
+  @TempDir Path root;
+
+  static class Application {
+    @Bean
+    JvmImage worker(Swarm swarm) {
+      return task -> task.awaitStop();
+    }
+
+    @Bean
+    Consumer<SwarmNodeBuilder> labels() {
+      return builder -> builder.engineLabels(Map.of("tier", "app"));
+    }
+  }
+
+  private static AnnotationConfigApplicationContext start(String... properties) {
+    AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
+    context.setAllowCircularReferences(false);
+    TestPropertyValues.of(properties).applyTo(context);
+    context.register(
+        Application.class,
+        SwarmClusterAutoConfiguration.class,
+        SwarmAutoConfiguration.class,
+        SwarmHealth3AutoConfiguration.class);
+    context.refresh();
+    return context;
+  }
+
+  private AnnotationConfigApplicationContext member(List<String> members, int index) {
+    return start(
+        "swarm4j.cluster.members[0]=" + members.get(0),
+        "swarm4j.cluster.members[1]=" + members.get(1),
+        "swarm4j.cluster.members[2]=" + members.get(2),
+        "swarm4j.cluster.secret=" + SECRET,
+        "swarm4j.cluster.listen=" + members.get(index),
+        "swarm4j.data-directory=" + root.resolve("member-" + index));
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberStartsAloneSaysWhomItWaitsForAndIsUpWithTheOthers() {
+    List<String> members = TestCluster.freeAddresses(3);
+    try (var first = member(members, 0)) {
+      HealthIndicator health = first.getBean(HealthIndicator.class);
+
+      assertThat(health.health().getStatus()).isEqualTo(Status.DOWN);
+      assertThat(health.health().getDetails().toString())
+          .contains("waits for", members.get(1), members.get(2));
+      assertThat(first.getBean(ClusterProperties.class).toString()).doesNotContain(SECRET);
+
+      try (var second = member(members, 1);
+          var third = member(members, 2)) {
+        TestCluster.await(() -> health.health().getStatus().equals(Status.UP), health::health);
+        second.getBean(Swarm.class).services().create(ServiceSpec.of("work", "worker"));
+        Swarm swarm = third.getBean(Swarm.class);
+        swarm.services().awaitConverged("work", Duration.ofMinutes(1));
+
+        assertThat(swarm.nodes().list()).extracting(Node::hostname).hasSize(3).doesNotHaveDuplicates();
+        Node running = swarm.view().node(swarm.services().tasks("work").get(0).nodeId());
+        assertThat(running.description().engineLabels()).containsEntry("tier", "app");
+      }
+    }
+  }
+
+  @Test
+  void withoutClusterPropertiesThereIsNoMember() {
+    try (var context = start()) {
+      assertThat(context.getBeanNamesForType(SwarmNode.class)).isEmpty();
+      assertThat(context.getBean(HealthIndicator.class).health().getStatus()).isEqualTo(Status.UP);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "swarm4j.cluster.members=|swarm4j.cluster.members",
+        "swarm4j.cluster.members=127.0.0.1:1,127.0.0.1:5|2 have no quorum",
+        "swarm4j.cluster.member=127.0.0.1:1|swarm4j.cluster.member]",
+        "swarm4j.cluster.dns-name=localhost|swarm4j.cluster.expected",
+        "swarm4j.cluster.secret=too short|at least 16 characters",
+        "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
+        "swarm4j.data-directory=|swarm4j.data-directory",
+        "swarm4j.workers=2|swarm4j.workers"
+      })
+  void aWrongPropertyFailsTheStartAndIsNamed(String wrong, String message) {
+    assertThatThrownBy(
+            () ->
+                start(
+                    "swarm4j.cluster.members=127.0.0.1:1",
+                    "swarm4j.cluster.secret=" + SECRET,
+                    "swarm4j.data-directory=" + root,
+                    wrong))
+        .rootCause()
+        .hasMessageContaining(message)
+        .hasMessageNotContaining(SECRET)
+        .hasMessageNotContaining("too short");
+  }
+}
