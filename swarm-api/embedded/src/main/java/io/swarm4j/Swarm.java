@@ -2,7 +2,6 @@ package io.swarm4j;
 
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
-import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;

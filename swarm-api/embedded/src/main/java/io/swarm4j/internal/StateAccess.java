@@ -1,9 +1,9 @@
 package io.swarm4j.internal;
 
-import io.swarm4j.store.StoreCounts;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;

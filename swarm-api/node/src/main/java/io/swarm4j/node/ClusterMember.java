@@ -1,8 +1,5 @@
 package io.swarm4j.node;
 
-import org.slf4j.event.Level;
-import io.swarm4j.node.internal.Advertised;
-import io.swarm4j.node.internal.Places;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.formation.internal.Formation;
@@ -19,11 +16,13 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.Advertised;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.NodeSettings;
+import io.swarm4j.node.internal.Places;
 import io.swarm4j.node.internal.formation.DeferredBackend;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.formation.MemberLists;
@@ -56,6 +55,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A node as one of a configured list of members: carries out on the node, its disk and the network
@@ -413,8 +413,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private synchronized void listen() {
     if (standIn == null && !closing) {
       standIn =
-          NodeServer.start(
-              listen.resolve(), NodeTls.server(() -> unsigned), connections, service);
+          NodeServer.start(listen.resolve(), NodeTls.server(() -> unsigned), connections, service);
     }
   }
 

@@ -1,11 +1,7 @@
 package io.swarm4j.node;
 
-import io.swarm4j.model.Node.Availability;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.Swarm;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
@@ -15,6 +11,7 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
@@ -45,11 +42,14 @@ import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -203,7 +203,8 @@ public final class SwarmNode implements AutoCloseable {
     ThreadFactory threads = time().newThreads("swarm-" + hostname() + "-results");
     return membership.isDone()
         ? membership.copy()
-        : membership.whenCompleteAsync((done, failure) -> {}, run -> threads.newThread(run).start());
+        : membership.whenCompleteAsync(
+            (done, failure) -> {}, run -> threads.newThread(run).start());
   }
 
   private void requireUnconfigured() {
@@ -614,9 +615,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * The swarm, as this manager sees and changes it. A node with {@link SwarmNodeBuilder#members(List)
-   * members} has it from its start: until the cluster is formed, watches wait, and reads and writes
-   * fail after 20 s with what the node waits for.
+   * The swarm, as this manager sees and changes it. A node with {@link
+   * SwarmNodeBuilder#members(List) members} has it from its start: until the cluster is formed,
+   * watches wait, and reads and writes fail after 20 s with what the node waits for.
    *
    * @throws UnavailableException if this node is a worker, or in no swarm
    */

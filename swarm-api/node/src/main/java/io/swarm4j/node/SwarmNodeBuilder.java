@@ -1,20 +1,15 @@
 package io.swarm4j.node;
 
-import io.swarm4j.model.Fault.Code;
-import java.util.stream.Stream;
-import java.util.List;
-import io.swarm4j.node.internal.pki.ClusterSecret;
-import io.swarm4j.node.internal.formation.FormationFile;
-import io.swarm4j.node.internal.formation.MemberLists;
-import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
@@ -23,8 +18,11 @@ import io.swarm4j.node.internal.NodeAddresses;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.Places;
+import io.swarm4j.node.internal.formation.FormationFile;
+import io.swarm4j.node.internal.formation.MemberLists;
 import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.Recovery;
+import io.swarm4j.node.internal.pki.ClusterSecret;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.raft.RaftTiming;
 import io.swarm4j.raft.RecoveryPlan;
@@ -41,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +112,8 @@ public final class SwarmNodeBuilder {
    */
   public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
     Check.of("SwarmNode").present(secret, "secret").orThrow();
-    secrets = ClusterSecret.check(Stream.concat(Stream.of(secret), Stream.of(alsoAccepted)).toList());
+    secrets =
+        ClusterSecret.check(Stream.concat(Stream.of(secret), Stream.of(alsoAccepted)).toList());
     return this;
   }
 
@@ -312,8 +312,8 @@ public final class SwarmNodeBuilder {
 
   /**
    * Opens the data directory and resumes from what it holds; a node that is no member waits for
-   * {@link SwarmNode#init()} or {@link SwarmNode#join}. With {@link #members(List) members} it
-   * does not wait for the others, and forms their cluster in the background.
+   * {@link SwarmNode#init()} or {@link SwarmNode#join}. With {@link #members(List) members} it does
+   * not wait for the others, and forms their cluster in the background.
    *
    * @throws SwarmException if the directory cannot be used, or what it holds is damaged
    */
@@ -324,12 +324,23 @@ public final class SwarmNodeBuilder {
   private SwarmNode start(boolean recovered) {
     ArtifactVersions.check();
     Check.of("SwarmNode")
-        .that(members == null || !secrets.isEmpty(), Code.MISSING, "secret", "", "a secret that all members have")
-        .that(members != null || secrets.isEmpty(), Code.MISSING, "members", "", "the members that have the secret")
+        .that(
+            members == null || !secrets.isEmpty(),
+            Code.MISSING,
+            "secret",
+            "",
+            "a secret that all members have")
+        .that(
+            members != null || secrets.isEmpty(),
+            Code.MISSING,
+            "members",
+            "",
+            "the members that have the secret")
         .orThrow();
     NodeSettings settings = settings();
     NodeDirectory opened = NodeDirectory.open(directory);
-    SwarmNode node = new SwarmNode(settings, opened, members == null ? managers : members.entries());
+    SwarmNode node =
+        new SwarmNode(settings, opened, members == null ? managers : members.entries());
     try {
       if (unlockKey != null && opened.isLocked()) {
         opened.unlock(unlockKey);
@@ -352,7 +363,9 @@ public final class SwarmNodeBuilder {
 
   private String defaultName(@Nullable HostPort listening) {
     String machine = HostFacts.describe("").hostname();
-    return members == null || listening == null ? machine : MemberLists.hostname(members, machine, listening);
+    return members == null || listening == null
+        ? machine
+        : MemberLists.hostname(members, machine, listening);
   }
 
   private NodeSettings settings() {

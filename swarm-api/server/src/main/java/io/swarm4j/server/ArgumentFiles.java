@@ -22,7 +22,8 @@ import picocli.CommandLine.ParameterException;
  */
 final class ArgumentFiles {
   private static final String JOIN = "--join";
-  private static final Set<String> SECRET_OPTIONS = Set.of(JOIN, "--key", "--unlock-key");
+  private static final Set<String> SECRET_OPTIONS =
+      Set.of(JOIN, "--key", "--unlock-key", "--cluster-secret", "--former-secret");
   private static final String TOKEN_PREFIX = "SWMTKN-";
 
   private final CommandLine command;

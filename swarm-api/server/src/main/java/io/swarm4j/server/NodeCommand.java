@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.ArgGroup;
@@ -61,9 +62,31 @@ public class NodeCommand implements Callable<Integer> {
             "Joins a swarm through a manager; a member looks for its managers there, too. TOKEN may be"
                 + " @FILE, or - for the variable SWARM_JOIN_TOKEN.")
     private @Nullable List<String> join;
+
+    @Option(
+        names = "--members",
+        paramLabel = "ADDR,...",
+        converter = Readers.Members.class,
+        description =
+            "Forms a swarm with these managers, this one included. All have the same list and"
+                + " --cluster-secret, and start in any order.")
+    private @Nullable Consumer<SwarmNodeBuilder> members;
+
+    @Option(
+        names = "--members-dns",
+        paramLabel = "COUNT@NAME",
+        converter = Readers.NamedMembers.class,
+        description = "The same for COUNT managers at the addresses of the DNS name NAME[:PORT].")
+    private @Nullable Consumer<SwarmNodeBuilder> named;
+
+    @Nullable Consumer<SwarmNodeBuilder> members() {
+      return members != null ? members : named;
+    }
   }
 
   @ArgGroup private @Nullable Entry entry;
+
+  @Mixin private SecretOptions secrets = new SecretOptions();
 
   @Option(
       names = "--role",
@@ -242,6 +265,11 @@ public class NodeCommand implements Callable<Integer> {
     if (failover != null) {
       builder.failover(failover);
     }
+    Consumer<SwarmNodeBuilder> members = members();
+    if (members != null) {
+      members.accept(builder);
+    }
+    secrets.applyTo(builder);
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);
     }
@@ -255,6 +283,10 @@ public class NodeCommand implements Callable<Integer> {
     return builder;
   }
 
+  private @Nullable Consumer<SwarmNodeBuilder> members() {
+    return entry == null ? null : entry.members();
+  }
+
   /** Founds or joins a swarm, if this node is in none yet; a locked one waits to be unlocked. */
   void enter(SwarmNode node) {
     if (node.isLocked()) {
@@ -263,6 +295,9 @@ public class NodeCommand implements Callable<Integer> {
       }
     } else if (node.isMember()) {
       announce(node);
+    } else if (members() != null) {
+      out.println("node " + node.hostname() + " waits for the other members");
+      node.whenMember().thenRun(() -> announce(node));
     } else if (entry != null && entry.init) {
       node.init();
       announce(node);

@@ -7,9 +7,14 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -35,6 +40,33 @@ final class Readers {
     public String convert(String text) {
       return checked(text, () -> SwarmNode.builder(Path.of("")).listen(text));
     }
+  }
+
+  /** Reads the addresses of all members, with commas or blanks between them. */
+  static final class Members implements ITypeConverter<Consumer<SwarmNodeBuilder>> {
+    @Override
+    public Consumer<SwarmNodeBuilder> convert(String text) {
+      return tried(text, builder -> builder.members(List.of(text.strip().split("[,\\s]+"))));
+    }
+  }
+
+  /** Reads the number of members and their DNS name. */
+  static final class NamedMembers implements ITypeConverter<Consumer<SwarmNodeBuilder>> {
+    @Override
+    public Consumer<SwarmNodeBuilder> convert(String text) {
+      Matcher parts = Pattern.compile("([0-9]{1,3})@(.+)").matcher(text);
+      if (!parts.matches()) {
+        throw new TypeConversionException(
+            "'" + text + "' is not COUNT@NAME[:PORT], such as 3@managers.example.com");
+      }
+      return tried(
+          text, builder -> builder.members(parts.group(2), Integer.parseInt(parts.group(1))));
+    }
+  }
+
+  private static Consumer<SwarmNodeBuilder> tried(String text, Consumer<SwarmNodeBuilder> setting) {
+    checked(text, () -> setting.accept(SwarmNode.builder(Path.of(""))));
+    return setting;
   }
 
   /** Reads the name of a node. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.node.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,11 +12,14 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
 
 /** What a node is told by its configuration file, the environment and its options. */
@@ -79,6 +83,47 @@ class SettingsTest {
 
     assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
         .hasMessageContainingAll("failover", "from 2s to 10m", written);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "members = a, b|2 have no quorum",
+        "members = a, b, a|each value once",
+        "members-dns = managers|COUNT@NAME",
+        "members = a, b, c;init = true|'init' excludes 'members'"
+      })
+  void membersThatCannotFormASwarmAreRefusedWithTheirLine(String lines, String why)
+      throws IOException {
+    Path file = file(lines.replace(';', '\n'));
+
+    assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
+        .hasMessageContainingAll(file + ":", why);
+  }
+
+  @Test
+  void aNodeFormsItsSwarmFromTheMembersInItsFile() throws Exception {
+    String address = TestCluster.freeAddresses(1).get(0);
+    Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef0123\n");
+    Path file =
+        file(
+            String.join(
+                "\n",
+                "members-dns = 1@" + address,
+                "cluster-secret = @" + secret,
+                "listen = " + address,
+                "runtime = in-jvm",
+                "data = " + folder.resolve("state")));
+    CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
+    line.parseArgs("--config", file.toString());
+
+    line.<NodeCommand>getCommand()
+        .run(
+            (node, signal) -> {
+              node.whenMember().toCompletableFuture().get(1, TimeUnit.MINUTES);
+              assertThat(node.address()).isEqualTo(address);
+            });
   }
 
   private static Path data(Path file) {

@@ -1,8 +1,8 @@
 package io.swarm4j.spring;
 
-import java.util.function.BiConsumer;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
@@ -59,7 +59,8 @@ public class SwarmAutoConfiguration {
    * Makes the bean now if that is possible, so that Spring destroys it after the swarm. A bean that
    * needs the swarm, directly or through others, is looked up when a task starts.
    */
-  private static void addImage(BiConsumer<String, JvmImage> register, ListableBeanFactory beans, String name) {
+  private static void addImage(
+      BiConsumer<String, JvmImage> register, ListableBeanFactory beans, String name) {
     try {
       if (beans.getBean(name) instanceof JvmImage image) { // a bean method may return null
         register.accept(name, image);

@@ -34,7 +34,9 @@ import org.springframework.util.ClassUtils;
 @EnableConfigurationProperties({SwarmProperties.class, ClusterProperties.class})
 class SwarmClusterAutoConfiguration {
 
-  /** Whether there is such a property; fails rather than leave each copy with a swarm of its own. */
+  /**
+   * Whether there is such a property; fails rather than leave each copy with a swarm of its own.
+   */
   static final class Configured implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * How a swarm is, as a health indicator tells it.
  *
- * @param up false if the cluster has no quorum, a service has no task that answers, or a published port is not open
+ * @param up false if the cluster has no quorum, a service has no task that answers, or a published
+ *     port is not open
  * @param details for each service, how many of its tasks are ready; and what else is wrong
  */
 record SwarmCondition(boolean up, Map<String, Object> details) {

@@ -1,7 +1,7 @@
 package io.swarm4j.spring;
 
-import org.springframework.beans.factory.annotation.Autowired;
 import io.swarm4j.Swarm;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -1,7 +1,7 @@
 package io.swarm4j.spring;
 
-import org.springframework.beans.factory.annotation.Autowired;
 import io.swarm4j.Swarm;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;

@@ -86,7 +86,10 @@ class SwarmClusterAutoConfigurationTest {
         Swarm swarm = third.getBean(Swarm.class);
         swarm.services().awaitConverged("work", Duration.ofMinutes(1));
 
-        assertThat(swarm.nodes().list()).extracting(Node::hostname).hasSize(3).doesNotHaveDuplicates();
+        assertThat(swarm.nodes().list())
+            .extracting(Node::hostname)
+            .hasSize(3)
+            .doesNotHaveDuplicates();
         Node running = swarm.view().node(swarm.services().tasks("work").get(0).nodeId());
         assertThat(running.description().engineLabels()).containsEntry("tier", "app");
       }

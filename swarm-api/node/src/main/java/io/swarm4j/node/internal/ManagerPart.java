@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.node.internal.rpc.MeetService;
 import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
@@ -48,6 +47,7 @@ import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.ManagerRpcService;
+import io.swarm4j.node.internal.rpc.MeetService;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.node.internal.rpc.NodeServer;
@@ -189,7 +189,11 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** Listens for other nodes; they are told to wait until {@link #open}. */
-  void listen(GrpcEventLoops loops, ManagerClient client, KnownManagers known, @Nullable MeetService members) {
+  void listen(
+      GrpcEventLoops loops,
+      ManagerClient client,
+      KnownManagers known,
+      @Nullable MeetService members) {
     PeerSearch peers = new PeerSearch(client, known, group, this::whereabouts, this::isLeaderless);
     NodeServer server =
         resources.own(

@@ -1,7 +1,5 @@
 package io.swarm4j.node.internal;
 
-import java.util.function.Consumer;
-import io.swarm4j.node.internal.rpc.MeetService;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
@@ -37,6 +35,7 @@ import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.ManagerClient;
+import io.swarm4j.node.internal.rpc.MeetService;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
@@ -69,6 +68,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

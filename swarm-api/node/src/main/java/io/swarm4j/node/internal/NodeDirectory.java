@@ -1,9 +1,9 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
@@ -57,7 +57,15 @@ public final class NodeDirectory implements AutoCloseable {
 
   /** What can be there before a node is a member, and afterwards. */
   private static final Set<String> WITHOUT_STATE =
-      Set.of(RUNTIME, DRAINED, PLACES, PLACES + ".tmp", ROOTS + ".tmp", FormationFile.NAME, FormationFile.NAME + ".tmp", "node.conf");
+      Set.of(
+          RUNTIME,
+          DRAINED,
+          PLACES,
+          PLACES + ".tmp",
+          ROOTS + ".tmp",
+          FormationFile.NAME,
+          FormationFile.NAME + ".tmp",
+          "node.conf");
 
   /** How the sealed form of a node's key is marked. */
   private static final Pattern SEALED =

@@ -1,20 +1,15 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.model.Node.Availability;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import io.swarm4j.node.internal.rpc.HostPort;
-import io.swarm4j.node.internal.rpc.NodeProtocol.Claim;
-import io.swarm4j.formation.internal.Seats;
-import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.formation.internal.MemberList;
+import io.swarm4j.formation.internal.Seats;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
@@ -23,8 +18,10 @@ import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
+import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
+import io.swarm4j.node.internal.rpc.NodeProtocol.Claim;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Group;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
 import io.swarm4j.security.CertificateIssuer;
@@ -39,8 +36,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The leader's service that admits joining nodes and renews the certificates of members. */
 public final class JoinService {

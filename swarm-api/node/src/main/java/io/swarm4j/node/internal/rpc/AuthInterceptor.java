@@ -46,7 +46,8 @@ public final class AuthInterceptor implements ServerInterceptor {
   static final Context.Key<Versions> VERSIONS = Context.key("swarm4j-versions");
 
   /** Methods that take no certificate. */
-  static final Set<String> UNAUTHENTICATED = Set.of(NodeProtocol.JOIN.getFullMethodName(), NodeProtocol.MEET.getFullMethodName());
+  static final Set<String> UNAUTHENTICATED =
+      Set.of(NodeProtocol.JOIN.getFullMethodName(), NodeProtocol.MEET.getFullMethodName());
 
   private static final Set<String> FOR_MANAGERS =
       Set.of(

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.swarm4j.formation.internal.Standing;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
@@ -9,6 +8,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.agent.protocol.ToTask;
 import io.swarm4j.event.AuditReport;
+import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Guests.Guest;
 import io.swarm4j.internal.Guests.Place;

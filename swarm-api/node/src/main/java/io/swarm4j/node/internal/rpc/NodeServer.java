@@ -1,8 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import org.jspecify.annotations.Nullable;
-import java.util.ArrayList;
-import java.util.List;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCallHandler;
@@ -21,9 +18,12 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC server of a manager, which nodes and other managers call. */
 public final class NodeServer implements AutoCloseable {

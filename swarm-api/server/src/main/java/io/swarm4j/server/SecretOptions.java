@@ -1,0 +1,35 @@
+package io.swarm4j.server;
+
+import io.swarm4j.node.SwarmNodeBuilder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The secrets of a node that has a list of members. */
+final class SecretOptions {
+  @Option(
+      names = "--cluster-secret",
+      paramLabel = "SECRET",
+      description =
+          "The secret that all --members have, 16 characters or more; @FILE, or - for the variable"
+              + " SWARM_CLUSTER_SECRET.")
+  private @Nullable String secret;
+
+  @Option(
+      names = "--former-secret",
+      paramLabel = "SECRET",
+      description =
+          "A second secret, while the members change theirs; @FILE, or - for the variable"
+              + " SWARM_FORMER_SECRET.")
+  private @Nullable String accepted;
+
+  void applyTo(SwarmNodeBuilder builder) {
+    if (secret != null) {
+      builder.secret(
+          SecretArgument.read(secret, "SWARM_CLUSTER_SECRET", System.getenv()),
+          Stream.ofNullable(accepted)
+              .map(each -> SecretArgument.read(each, "SWARM_FORMER_SECRET", System.getenv()))
+              .toArray(String[]::new));
+    }
+  }
+}
