@@ -144,10 +144,14 @@ class NodeFaultsTest {
         assertServes(swarm);
       }
       swarm.faults().kill("echo.1");
-      await(swarm, view -> view.task(task.id()).state() == TaskState.FAILED);
+      assertThat(swarm.view().task(task.id()).state()).isEqualTo(TaskState.FAILED);
 
-      swarm.faults().powerOff("w1");
-      assertThat(running).isEmpty();
+      swarm.services().awaitConverged("echo", LIMIT);
+      try (var off = swarm.faults().powerOff("w1")) {
+        assertThat(running).isEmpty();
+      }
+      swarm.services().awaitConverged("echo", LIMIT);
+      assertServes(swarm);
     }
   }
 

@@ -63,13 +63,13 @@ public interface Faults {
   /**
    * Kills the running tasks of a slot or service, which the swarm replaces as after any crash. On a
    * node it kills the agent and the manager: the tasks continue, and a new agent takes them over
-   * when the fault ends.
+   * when the fault ends. If the managers can be reached, they know of killed tasks on return.
    */
   Active kill(String name);
 
   /**
    * A node loses power: its tasks are gone, and their peers meet silence. It starts again when the
-   * fault ends.
+   * fault ends, which waits until the node is ready if it can reach the managers.
    */
   Active powerOff(String node);
 
@@ -85,7 +85,7 @@ public interface Faults {
    */
   void serverOnly(String service);
 
-  /** Ends all faults. */
+  /** Ends all faults, and waits until the nodes are ready again. */
   void heal();
 
   /** The beginnings and ends of all faults so far, oldest first. */

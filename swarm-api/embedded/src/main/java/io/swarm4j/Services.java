@@ -161,6 +161,7 @@ public interface Services {
    * Where clients reach a published TCP port of a service, such as {@code http://127.1.0.2:8080}:
    * on a node that is ready or, for a port in host mode, on the node of a running task.
    *
+   * @param service its id or name; also its name within a stack, if only one stack has it
    * @param port the published port; or the port that the tasks listen on, which also finds a port
    *     that the swarm has chosen
    * @return a URI with the scheme {@code http} and no path; clients of other protocols take its

@@ -1,12 +1,23 @@
 package io.swarm4j.junit;
 
+import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
+import java.lang.reflect.Executable;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** A run with a real swarm in this JVM. */
-final class RealRun extends SwarmRun<Swarm> {
+final class RealRun extends SwarmRun<RealSwarm> {
+  static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class);
 
   RealRun(SwarmTest test) {
     super(test);
@@ -18,19 +29,49 @@ final class RealRun extends SwarmRun<Swarm> {
   }
 
   @Override
-  Swarm start() {
-    Swarm.Builder builder = Swarm.builder().managers(test().managers()).workers(test().workers());
-    setup().inJvm(builder);
-    return builder.start();
+  RealSwarm start(ExtensionContext context) {
+    Stream<Executable> users =
+        Stream.concat(
+            context.getTestMethod().stream(),
+            Stream.<Class<?>>iterate(
+                    context.getRequiredTestClass(), Objects::nonNull, Class::getEnclosingClass)
+                .flatMap(RealRun::aroundEachTest));
+    RealSwarm started = RealSwarm.start(test(), context, users);
+    started.testBegins();
+    return started;
+  }
+
+  private static Stream<Executable> aroundEachTest(Class<?> type) {
+    return Stream.concat(
+        Stream.of(type.getDeclaredConstructors()),
+        ReflectionSupport.findMethods(
+            type,
+            method ->
+                AnnotationSupport.isAnnotated(method, BeforeEach.class)
+                    || AnnotationSupport.isAnnotated(method, AfterEach.class),
+            HierarchyTraversalMode.TOP_DOWN)
+            .stream());
   }
 
   @Override
   List<Class<?>> types() {
-    return List.of(Swarm.class);
+    return TYPES;
   }
 
   @Override
-  Map<Class<?>, Supplier<Object>> parameters(Swarm running) {
-    return Map.of(Swarm.class, () -> running);
+  Map<Class<?>, Supplier<Object>> parameters(RealSwarm running) {
+    return Map.of(Swarm.class, running::swarm, Faults.class, running.swarm()::faults);
+  }
+
+  @Override
+  void finish(RealSwarm running, ExtensionContext context) {
+    context.getExecutionException().ifPresent(failure -> running.explain(failure, context));
+  }
+
+  /** Failures before and after the test method are explained, too. */
+  @Override
+  void beforeClose(RealSwarm running, ExtensionContext context) {
+    finish(running, context);
+    running.heal(); // reports a fault that has missed a task
   }
 }

@@ -1,11 +1,13 @@
 package io.swarm4j.junit;
 
+import io.swarm4j.Faults;
 import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 import io.swarm4j.sim.FaultScript;
 import io.swarm4j.time.VirtualTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -24,16 +26,28 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   }
 
   @Override
-  SimulatedSwarm start() {
+  SimulatedSwarm start(ExtensionContext context) {
+    Optional<StackFile> stack = StackFile.of(test(), context.getRequiredTestClass());
     SimulatedSwarm.Builder builder =
         SimulatedSwarm.builder().managers(test().managers()).workers(test().workers()).seed(seed);
-    setup().simulated(builder);
-    return builder.start();
+    setup(test()).simulated(builder);
+    SimulatedSwarm started = builder.start();
+    try {
+      stack.ifPresent(file -> file.deploy(started.swarm()));
+      stack.ifPresent(file -> file.await(started.swarm()));
+      return started;
+    } catch (RuntimeException failure) {
+      try (started) {
+        failure.addSuppressed(new Timeline(started, context));
+      }
+      throw failure;
+    }
   }
 
   @Override
   List<Class<?>> types() {
-    return List.of(Swarm.class, SimulatedSwarm.class, FaultScript.class, VirtualTime.class);
+    return List.of(
+        Swarm.class, SimulatedSwarm.class, FaultScript.class, VirtualTime.class, Faults.class);
   }
 
   @Override

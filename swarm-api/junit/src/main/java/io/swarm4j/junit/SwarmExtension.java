@@ -1,17 +1,34 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.junit.SwarmTest.Kind;
+import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ParameterContext;
+import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Runs a {@link SwarmTest} once for each of its seeds. */
-public final class SwarmExtension implements TestTemplateInvocationContextProvider {
+/** Runs a {@link SwarmTest} method once for each of its seeds, and keeps the swarm of a class. */
+public final class SwarmExtension
+    implements TestTemplateInvocationContextProvider,
+        BeforeAllCallback,
+        BeforeEachCallback,
+        ParameterResolver,
+        AfterTestExecutionCallback,
+        AfterEachCallback,
+        AfterAllCallback {
   private static final String SEED = "swarm4j.seed";
+  private static final Namespace NAMESPACE = Namespace.create(SwarmExtension.class);
 
   @Override
   public boolean supportsTestTemplate(ExtensionContext context) {
@@ -21,12 +38,84 @@ public final class SwarmExtension implements TestTemplateInvocationContextProvid
   @Override
   public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
       ExtensionContext context) {
-    SwarmTest test =
-        AnnotationSupport.findAnnotation(context.getElement(), SwarmTest.class).orElseThrow();
+    SwarmTest test = annotation(context).orElseThrow();
     if (test.kind() == Kind.IN_JVM) {
       return Stream.of(new RealRun(test));
     }
     return seeds(context, test).mapToObj(seed -> new SimulatedRun(test, seed));
+  }
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    var unused = shared(context);
+  }
+
+  /**
+   * The swarm of the nearest class that asks for one, started at its first use; empty for a method
+   * with a swarm of its own.
+   */
+  private static Optional<SharedSwarm> shared(ExtensionContext context) {
+    return owner(context)
+        .map(
+            owner ->
+                owner
+                    .getStore(NAMESPACE)
+                    .getOrComputeIfAbsent(
+                        owner.getUniqueId(),
+                        id -> new SharedSwarm(annotation(owner).orElseThrow(), owner),
+                        SharedSwarm.class));
+  }
+
+  private static Optional<ExtensionContext> owner(ExtensionContext context) {
+    if (annotation(context).isEmpty()) {
+      return context.getParent().flatMap(SwarmExtension::owner);
+    }
+    return context.getTestMethod().isPresent() ? Optional.empty() : Optional.of(context);
+  }
+
+  private static Optional<SwarmTest> annotation(ExtensionContext context) {
+    return AnnotationSupport.findAnnotation(context.getElement(), SwarmTest.class);
+  }
+
+  @Override
+  public void beforeEach(ExtensionContext context) throws InterruptedException {
+    Optional<SharedSwarm> shared = shared(context);
+    if (shared.isPresent()) {
+      shared.get().beforeEach(context);
+    }
+  }
+
+  @Override
+  public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
+    return RealRun.TYPES.contains(parameter.getParameter().getType()) && owner(context).isPresent();
+  }
+
+  @Override
+  public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    return shared(context).orElseThrow().parameter(parameter.getParameter().getType());
+  }
+
+  @Override
+  public void afterTestExecution(ExtensionContext context) {
+    shared(context).ifPresent(swarm -> swarm.explainFailure(context));
+  }
+
+  @Override
+  public void afterEach(ExtensionContext context) {
+    shared(context).ifPresent(swarm -> swarm.afterEach(context));
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    SharedSwarm own;
+    try {
+      own = context.getStore(NAMESPACE).remove(context.getUniqueId(), SharedSwarm.class);
+    } catch (RuntimeException neverStarted) {
+      return; // the store repeats the failure of the start, which has been reported
+    }
+    if (own != null) {
+      own.afterAll(context);
+    }
   }
 
   private static LongStream seeds(ExtensionContext context, SwarmTest test) {

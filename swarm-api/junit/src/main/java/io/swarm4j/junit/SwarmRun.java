@@ -33,7 +33,7 @@ abstract class SwarmRun<T extends AutoCloseable>
     return test;
   }
 
-  SwarmSetup setup() {
+  static SwarmSetup setup(SwarmTest test) {
     try {
       return ReflectionSupport.newInstance(test.setup());
     } catch (RuntimeException failed) {
@@ -42,7 +42,7 @@ abstract class SwarmRun<T extends AutoCloseable>
     }
   }
 
-  abstract T start();
+  abstract T start(ExtensionContext context);
 
   /** What a parameter of each type gets. */
   abstract Map<Class<?>, Supplier<Object>> parameters(T running);
@@ -53,6 +53,9 @@ abstract class SwarmRun<T extends AutoCloseable>
   /** Called after the test, before its swarm is closed. */
   void finish(T running, ExtensionContext context) throws Exception {}
 
+  /** Called after the methods that follow the test, right before its swarm is closed. */
+  void beforeClose(T running, ExtensionContext context) {}
+
   @Override
   public List<Extension> getAdditionalExtensions() {
     return new ArrayList<>(List.of(this));
@@ -60,13 +63,13 @@ abstract class SwarmRun<T extends AutoCloseable>
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    swarm();
+    swarm(context);
   }
 
-  private T swarm() {
+  private T swarm(ExtensionContext context) {
     T running = swarm;
     if (running == null) {
-      running = start();
+      running = start(context);
       swarm = running;
     }
     return running;
@@ -79,10 +82,14 @@ abstract class SwarmRun<T extends AutoCloseable>
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-    Supplier<Object> value = parameters(swarm()).get(parameter.getParameter().getType());
+    Supplier<Object> value = parameters(swarm(context)).get(parameter.getParameter().getType());
     if (value == null) {
       throw new ExtensionConfigurationException(
-          "a swarm test has no parameter of type " + parameter.getParameter().getType());
+          "a swarm test of kind "
+              + test.kind()
+              + " has no parameter of type "
+              + parameter.getParameter().getType().getSimpleName()
+              + "; Faults is for kind = IN_JVM, FaultScript for kind = SIMULATED");
     }
     return value.get();
   }
@@ -100,7 +107,9 @@ abstract class SwarmRun<T extends AutoCloseable>
     T running = swarm;
     swarm = null;
     if (running != null) {
-      running.close();
+      try (running) {
+        beforeClose(running, context);
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.swarm4j.junit;
 
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
@@ -17,11 +18,20 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * something, and checks all invariants of the engine after each step and once more at the end. A
  * failure shows what happened last and its seed; {@code -Dswarm4j.seed=N} runs just that one.
  *
+ * <p>A real swarm has {@link io.swarm4j.Faults} switched on if a parameter asks for them. A failure
+ * shows the faults, the history, what each service lacks and the last lines of each task, and
+ * writes them to a folder below {@code target/swarm4j}; {@code -Dswarm4j.reports} names another.
+ *
  * <p>Tests may run in parallel: nothing is shared between their swarms.
+ *
+ * <p>On a class, this gives one real swarm to all its tests, which are plain {@code @Test} methods
+ * and run one after the other. After each of them its faults end, and the next begins when the
+ * stack has converged again. Other changes that a test makes remain.
  */
-@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Target({ElementType.METHOD, ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
+@Inherited
 @TestTemplate
 @ExtendWith(SwarmExtension.class)
 public @interface SwarmTest {
@@ -44,11 +54,22 @@ public @interface SwarmTest {
   /** What is added to the swarm before it starts: images, settings. */
   Class<? extends SwarmSetup> setup() default SwarmSetup.None.class;
 
+  /**
+   * A compose file that is deployed and awaited before the test: a path from the working directory,
+   * or a resource. The stack has the file's name, so {@code shop.yml} has a service {@code
+   * shop_web}; for {@code compose.yml} that of its folder. Its variables come from system
+   * properties and the environment.
+   */
+  String stack() default "";
+
+  /** How long the services of the {@link #stack} may take to converge. */
+  int awaitSeconds() default 120;
+
   /** Kinds of swarms. */
   enum Kind {
     /** {@link io.swarm4j.SimulatedSwarm}: virtual time, simulated tasks. */
     SIMULATED,
-    /** {@link io.swarm4j.Swarm}: real time, tasks are Java code of this JVM. */
+    /** {@link io.swarm4j.Swarm}: real time, tasks are Java code of this JVM or programs. */
     IN_JVM
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.ServiceNames;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
@@ -44,6 +45,12 @@ final class Lookup {
         key,
         state.services().stream().filter(service -> !service.isRemoved()).toList(),
         Service::name);
+  }
+
+  /** The same, or the one service that has this name within its stack. Not for what writes. */
+  static Service serviceOfAnyStack(State state, String key) {
+    List<Service> named = ServiceNames.matching(state, key);
+    return named.size() == 1 ? named.get(0) : service(state, key);
   }
 
   static Node node(State state, String key) {

@@ -335,7 +335,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   public URI uri(String service, int port) {
     View view = host.view();
     return new PublishedPorts(
-            view, Lookup.service(view, service), host.nodes().nodeAddresses().keySet())
+            view, Lookup.serviceOfAnyStack(view, service), host.nodes().nodeAddresses().keySet())
         .uri(port);
   }
 

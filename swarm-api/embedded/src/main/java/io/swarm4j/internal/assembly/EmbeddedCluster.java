@@ -63,6 +63,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -490,6 +491,16 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     @Override
     public boolean powerOff(String name) {
       return on(name).map(node -> haltNode(node.id)).orElse(false);
+    }
+
+    @Override
+    public boolean hasAgent(String name) {
+      return on(name).isPresent() && !stopped.containsKey(name);
+    }
+
+    @Override
+    public boolean await(Predicate<View> condition, Duration limit) {
+      return host.watches().await(condition, limit);
     }
 
     @Override

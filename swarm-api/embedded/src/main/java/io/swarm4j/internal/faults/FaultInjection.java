@@ -39,7 +39,12 @@ public final class FaultInjection implements AutoCloseable {
     this.views = views;
     this.relayLoop = new RelayLoop(time, "swarm-" + swarm + "-relays");
     this.loop = time.newLoop("swarm-" + swarm + "-faults");
-    this.api = new FaultsApi(new Waiting(time), views, rules, tasks, power, () -> relays != null);
+    this.api =
+        new FaultsApi(
+            new Waiting(time),
+            views,
+            new Settling(rules, tasks, power, this.managers),
+            () -> relays != null);
     rules.watch(this::enforce);
   }
 

@@ -35,23 +35,19 @@ final class FaultsApi implements Faults {
   private final LocalTasks tasks;
   private final NodePower power;
   private final Coverage coverage;
+  private final Settling settling;
   private final TaskSignals signals;
   private final List<InForce> inForce = new CopyOnWriteArrayList<>();
   private final List<Event> timeline = new CopyOnWriteArrayList<>();
   private boolean closed;
 
-  FaultsApi(
-      Waiting waiting,
-      Supplier<View> views,
-      Rules rules,
-      LocalTasks tasks,
-      NodePower power,
-      BooleanSupplier hasRelays) {
+  FaultsApi(Waiting waiting, Supplier<View> views, Settling settling, BooleanSupplier hasRelays) {
     this.waiting = waiting;
     this.views = views;
-    this.rules = rules;
-    this.tasks = tasks;
-    this.power = power;
+    this.settling = settling;
+    this.rules = settling.rules();
+    this.tasks = settling.tasks();
+    this.power = settling.power();
     this.coverage = new Coverage(views, tasks, hasRelays);
     this.signals = new TaskSignals(waiting);
     tasks.onEnd(task -> inForce.forEach(fault -> fault.noteIfMissed(task)));
@@ -194,8 +190,10 @@ final class FaultsApi implements Faults {
     if (side.kind() == Side.Kind.NODE) {
       return stopNode(text, side, withoutAgent(side), power::killAgent);
     }
-    signals.kill(text, started(side, text));
+    List<LocalTask> victims = started(side, text);
+    signals.kill(text, victims);
     note(text);
+    victims.forEach(task -> settling.awaitEnd(task.id(), task.peer().node()));
     return () -> {};
   }
 
@@ -232,7 +230,14 @@ final class FaultsApi implements Faults {
     Side side = side(node, Side.Kind.NODE, "a node");
     List<InForce> stops = inForce.stream().filter(fault -> side.equals(fault.stopped)).toList();
     stops.forEach(InForce::close);
-    power.powerOn(side.name());
+    restart(side);
+  }
+
+  private void restart(Side node) {
+    if (!power.hasAgent(node.name())) {
+      power.powerOn(node.name());
+      settling.awaitNodes(node.name()::equals);
+    }
   }
 
   @Override
@@ -262,6 +267,9 @@ final class FaultsApi implements Faults {
       } catch (RuntimeException failure) {
         first = first == null ? failure : first;
       }
+    }
+    if (!closed && !timeline.isEmpty()) {
+      settling.awaitNodes(node -> true);
     }
     if (first != null) {
       throw first;
@@ -345,7 +353,7 @@ final class FaultsApi implements Faults {
         undo.run();
         note("ends: " + text);
         if (stopped != null && inForce.stream().noneMatch(other -> stopped.equals(other.stopped))) {
-          power.powerOn(stopped.name());
+          restart(stopped);
         }
       }
       if (missed != null) {

@@ -1,9 +1,9 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.internal.ServiceNames;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
-import io.swarm4j.model.Quota;
 import io.swarm4j.model.Service;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     SLOT
   }
 
-  /** Looks a name up; a service's full name takes precedence over a name within a stack. */
+  /** Looks a name up. */
   static Side named(View view, String name) {
     List<Side> found = new ArrayList<>();
     if (!name.startsWith(SERVICE)) {
@@ -32,7 +32,8 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     }
     if (!name.startsWith(NODE)) {
       String plain = name.startsWith(SERVICE) ? name.substring(SERVICE.length()) : name;
-      services(view, plain).forEach(service -> found.add(new Side(Kind.SERVICE, service.name())));
+      ServiceNames.matching(view, plain)
+          .forEach(service -> found.add(new Side(Kind.SERVICE, service.name())));
       if (found.isEmpty()) {
         found.addAll(slots(view, plain));
       }
@@ -57,20 +58,6 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     return found.get(0);
   }
 
-  private static List<Service> services(View view, String name) {
-    Service exact = view.serviceNamed(name);
-    return exact != null
-        ? List.of(exact)
-        : view.services().stream()
-            .filter(service -> !service.isRemoved())
-            .filter(
-                service -> {
-                  String stack = service.spec().labels().get(Quota.NAMESPACE);
-                  return stack != null && service.name().equals(stack + "_" + name);
-                })
-            .toList();
-  }
-
   private static List<Side> slots(View view, String name) {
     int dot = name.lastIndexOf('.');
     String given = name.substring(dot + 1);
@@ -82,7 +69,7 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
             .orElse(given);
     return dot < 0
         ? List.of()
-        : services(view, name.substring(0, dot)).stream()
+        : ServiceNames.matching(view, name.substring(0, dot)).stream()
             .filter(
                 service ->
                     view.slotsOf(service.id()).stream()

@@ -1,0 +1,68 @@
+package io.swarm4j.internal.faults;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Waits until the managers know what a fault has done. Without that, a wait for a service that
+ * follows the fault would judge by the state before it. Nodes that reach no majority are not
+ * awaited.
+ */
+record Settling(Rules rules, LocalTasks tasks, NodePower power, List<String> managers) {
+  private static final Logger LOG = LoggerFactory.getLogger(Settling.class);
+  private static final Duration LIMIT = Duration.ofSeconds(15);
+
+  /** Until some nodes are ready, and have reported the tasks that they have lost. */
+  void awaitNodes(Predicate<String> names) {
+    await(
+        view ->
+            view.nodes().stream()
+                .filter(node -> names.test(node.hostname()) && canReport(node.hostname()))
+                .allMatch(node -> isSettled(view, node)));
+  }
+
+  private boolean isSettled(View view, Node node) {
+    return node.status().state() == Node.NodeState.READY
+        && view.tasksOn(node.id()).stream()
+            .filter(task -> task.state() == TaskState.RUNNING)
+            .map(Task::id)
+            .allMatch(id -> tasks.get(id) != null);
+  }
+
+  /** Until the end of a task of a node has been reported. */
+  void awaitEnd(TaskId id, String node) {
+    await(
+        view -> {
+          Task task = view.task(id);
+          return task == null
+              || task.state().isTerminal()
+              || task.status().isStopping()
+              || !canReport(node);
+        });
+  }
+
+  private boolean canReport(String node) {
+    return power.hasAgent(node)
+        && managers.stream()
+            .anyMatch(manager -> rules.talk(node, manager) && rules.hasQuorum(manager, managers));
+  }
+
+  private void await(Predicate<View> condition) {
+    try {
+      if (!power.await(condition, LIMIT)) {
+        LOG.warn("the managers have not learned within {} what a fault has done", LIMIT);
+      }
+    } catch (UnavailableException closedOrInterrupted) {
+      LOG.debug("the effect of a fault was not awaited", closedOrInterrupted);
+    }
+  }
+}

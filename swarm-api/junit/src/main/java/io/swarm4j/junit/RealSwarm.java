@@ -1,0 +1,182 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.Faults;
+import io.swarm4j.Swarm;
+import io.swarm4j.internal.Folders;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.stream.LogEntry;
+import java.io.IOException;
+import java.lang.reflect.Executable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.opentest4j.TestAbortedException;
+
+/** The real swarm of a test or class: started, given its stack, and explained after a failure. */
+final class RealSwarm implements AutoCloseable {
+  private static final String REPORTS = "swarm4j.reports";
+  private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]$");
+
+  private final Swarm swarm;
+  private final @Nullable StackFile stack;
+  private final @Nullable Faults faults;
+  private final TaskLogs logs;
+  private volatile Instant testStart;
+
+  private RealSwarm(Swarm swarm, @Nullable StackFile stack) {
+    this.swarm = swarm;
+    this.stack = stack;
+    this.faults = faultsOf(swarm);
+    this.logs = new TaskLogs(swarm);
+    this.testStart = swarm.time().now();
+  }
+
+  /** A {@link SwarmSetup} can switch them on, too. */
+  private static @Nullable Faults faultsOf(Swarm swarm) {
+    try {
+      return swarm.faults();
+    } catch (SwarmException switchedOff) {
+      return null;
+    }
+  }
+
+  /**
+   * Starts the swarm, and awaits its stack. A failure of that is explained, and leaves nothing.
+   *
+   * @param users the methods and constructors that may ask for {@link Faults}
+   */
+  static RealSwarm start(
+      SwarmTest test, ExtensionContext context, Stream<? extends Executable> users) {
+    Optional<StackFile> stack = StackFile.of(test, context.getRequiredTestClass());
+    Swarm.Builder builder =
+        Swarm.builder()
+            .managers(test.managers())
+            .workers(test.workers())
+            .faults(
+                users.anyMatch(user -> List.of(user.getParameterTypes()).contains(Faults.class)));
+    SwarmRun.setup(test).inJvm(builder);
+    RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null));
+    try {
+      stack.ifPresent(file -> file.deploy(started.swarm));
+      if (started.faults != null) {
+        started.logs.follow();
+      }
+      stack.ifPresent(file -> file.await(started.swarm));
+      return started;
+    } catch (RuntimeException failure) {
+      try (started) {
+        started.explain(failure, context);
+      }
+      throw failure;
+    }
+  }
+
+  Swarm swarm() {
+    return swarm;
+  }
+
+  /** A test begins: times in its report count from now. */
+  void testBegins() {
+    testStart = swarm.time().now();
+  }
+
+  /** Ends all faults. */
+  void heal() {
+    if (faults != null) {
+      faults.heal();
+    }
+  }
+
+  /** Waits until the swarm has recovered from what earlier tests did. */
+  void awaitRecovery() {
+    if (stack != null && swarm.stacks().list().containsKey(stack.options().stackName())) {
+      stack.await(swarm);
+    }
+  }
+
+  /** Adds to a failure what happened in the swarm, once; ends all faults. Never throws. */
+  void explain(Throwable failure, ExtensionContext context) {
+    if (failure instanceof TestAbortedException
+        || Stream.of(failure.getSuppressed()).anyMatch(Explanation.class::isInstance)) {
+      return;
+    }
+    String text;
+    try {
+      FailureReport report =
+          new FailureReport(swarm, testStart, faults == null ? List.of() : faults.timeline());
+      List<List<LogEntry>> lines = readLogs(failure);
+      text = report.summary(lines) + "\n  " + write(report, failure, lines, context);
+    } catch (RuntimeException unavailable) {
+      text = "the swarm cannot tell what happened: " + unavailable;
+    }
+    failure.addSuppressed(new Explanation(text));
+  }
+
+  /** Nodes that are cut off have to come back for that. */
+  private List<List<LogEntry>> readLogs(Throwable failure) {
+    try {
+      heal();
+    } catch (SwarmException alsoFailed) {
+      failure.addSuppressed(alsoFailed);
+    }
+    return logs.read();
+  }
+
+  private static String write(
+      FailureReport report,
+      Throwable failure,
+      List<List<LogEntry>> lines,
+      ExtensionContext context) {
+    Path folder = folder(context);
+    try {
+      Folders.delete(folder);
+      report.write(folder, failure, lines);
+      context.publishReportEntry("swarm4j.report", folder.toString());
+      return "all of it is in " + folder;
+    } catch (IOException unwritable) {
+      return "the full report cannot be written to "
+          + folder
+          + " ("
+          + unwritable
+          + "); name another folder with -D"
+          + REPORTS;
+    }
+  }
+
+  /** Below Maven's or Gradle's build folder, by class, method and invocation. */
+  private static Path folder(ExtensionContext context) {
+    String build =
+        Files.isDirectory(Path.of("build")) && !Files.exists(Path.of("pom.xml"))
+            ? "build"
+            : "target";
+    Path root = Path.of(context.getConfigurationParameter(REPORTS).orElse(build + "/swarm4j"));
+    String test = context.getTestMethod().map(method -> method.getName()).orElse("before-all");
+    Matcher invocation = INVOCATION.matcher(context.getUniqueId());
+    if (invocation.find() && !invocation.group(1).equals("1")) {
+      test += "-" + invocation.group(1);
+    }
+    return root.toAbsolutePath().resolve(context.getRequiredTestClass().getName()).resolve(test);
+  }
+
+  @Override
+  public void close() {
+    logs.close();
+    swarm.close();
+  }
+
+  /** Carries the report in a failure's stack trace. */
+  private static final class Explanation extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Explanation(String text) {
+      super(text, null, false, false);
+    }
+  }
+}

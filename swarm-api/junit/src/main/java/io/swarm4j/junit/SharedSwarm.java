@@ -1,0 +1,79 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.Faults;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Modifier;
+import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.HierarchyTraversalMode;
+import org.junit.platform.commons.support.ReflectionSupport;
+
+/** The swarm of a whole class, which its tests use one after the other. Thread-safe. */
+final class SharedSwarm {
+  private final RealSwarm swarm;
+  private final Semaphore turn = new Semaphore(1);
+  private volatile String user = "";
+  private volatile boolean used;
+
+  SharedSwarm(SwarmTest test, ExtensionContext context) {
+    if (test.kind() != SwarmTest.Kind.IN_JVM) {
+      throw new ExtensionConfigurationException(
+          "@SwarmTest on the class "
+              + context.getRequiredTestClass().getSimpleName()
+              + " needs kind = IN_JVM; a simulated swarm belongs to one method and seed");
+    }
+    this.swarm = RealSwarm.start(test, context, members(context.getRequiredTestClass()));
+  }
+
+  private static Stream<Executable> members(Class<?> type) {
+    return Stream.of(
+            Stream.<Executable>of(type.getDeclaredConstructors()),
+            ReflectionSupport.findMethods(type, method -> true, HierarchyTraversalMode.TOP_DOWN)
+                .stream(),
+            ReflectionSupport.findNestedClasses(
+                    type, nested -> !Modifier.isStatic(nested.getModifiers()))
+                .stream()
+                .flatMap(SharedSwarm::members))
+        .flatMap(members -> members);
+  }
+
+  Object parameter(Class<?> type) {
+    return type == Faults.class ? swarm.swarm().faults() : swarm.swarm();
+  }
+
+  void beforeEach(ExtensionContext test) throws InterruptedException {
+    turn.acquire();
+    user = test.getUniqueId();
+    swarm.testBegins();
+    if (used) {
+      swarm.awaitRecovery();
+      swarm.testBegins();
+    }
+    used = true;
+  }
+
+  void explainFailure(ExtensionContext context) {
+    context.getExecutionException().ifPresent(failure -> swarm.explain(failure, context));
+  }
+
+  /** Ends the faults that the test has left. */
+  void afterEach(ExtensionContext test) {
+    if (user.equals(test.getUniqueId())) {
+      try {
+        explainFailure(test);
+        swarm.heal();
+      } finally {
+        user = "";
+        turn.release();
+      }
+    }
+  }
+
+  void afterAll(ExtensionContext context) {
+    try (swarm) {
+      explainFailure(context);
+    }
+  }
+}

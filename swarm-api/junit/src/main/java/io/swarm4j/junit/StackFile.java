@@ -1,0 +1,83 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeOptions;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
+
+/**
+ * The compose file of a test.
+ *
+ * @param limit how long its services may take to converge
+ */
+record StackFile(Path file, ComposeOptions options, Duration limit) {
+
+  /** Names that say nothing: such a stack is named after its folder, as Docker Compose does. */
+  private static final Set<String> GENERIC = Set.of("compose", "docker-compose");
+
+  /** The file that a test names; empty if it names none. */
+  static Optional<StackFile> of(SwarmTest test, Class<?> testClass) {
+    if (test.stack().isEmpty()) {
+      return Optional.empty();
+    }
+    if (test.awaitSeconds() < 1) {
+      throw new ExtensionConfigurationException(
+          "@SwarmTest(awaitSeconds = " + test.awaitSeconds() + "): at least 1 is needed");
+    }
+    Path file = find(test.stack(), testClass);
+    Map<String, String> variables = new HashMap<>(System.getenv());
+    System.getProperties()
+        .stringPropertyNames()
+        .forEach(name -> variables.put(name, System.getProperty(name, "")));
+    ComposeOptions options = ComposeOptions.builder(name(file)).environment(variables).build();
+    return Optional.of(new StackFile(file, options, Duration.ofSeconds(test.awaitSeconds())));
+  }
+
+  private static Path find(String name, Class<?> testClass) {
+    Path file = Path.of(name).toAbsolutePath().normalize();
+    if (Files.isRegularFile(file)) {
+      return file;
+    }
+    URL resource = testClass.getResource(name);
+    resource = resource != null ? resource : testClass.getResource("/" + name);
+    String place = "@SwarmTest(stack = \"" + name + "\") of " + testClass.getSimpleName();
+    if (resource == null || !resource.getProtocol().equals("file")) {
+      throw new ExtensionConfigurationException(
+          place
+              + ": there is no file "
+              + file
+              + ", and no such resource outside of a jar; give a path from the working directory,"
+              + " or put the file among the test's resources");
+    }
+    try {
+      return Path.of(resource.toURI());
+    } catch (URISyntaxException invalid) {
+      throw new ExtensionConfigurationException(place + ": " + resource + " is no path", invalid);
+    }
+  }
+
+  private static String name(Path file) {
+    String stem = String.valueOf(file.getFileName()).replaceFirst("\\.ya?ml$", "");
+    Path folder = file.getParent();
+    String name =
+        GENERIC.contains(stem) && folder != null ? String.valueOf(folder.getFileName()) : stem;
+    String label = name.replaceAll("[^A-Za-z0-9_-]+", "-").replaceAll("^[-_]+|[-_]+$", "");
+    return label.isEmpty() ? "stack" : label;
+  }
+
+  void deploy(Swarm swarm) {
+    swarm.stacks().deploy(file, options);
+  }
+
+  void await(Swarm swarm) {
+    swarm.stacks().awaitConverged(options.stackName(), limit);
+  }
+}
