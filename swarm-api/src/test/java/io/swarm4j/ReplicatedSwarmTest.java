@@ -3,6 +3,7 @@ package io.swarm4j;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.ServiceSpec;
@@ -80,7 +81,9 @@ class ReplicatedSwarmTest {
 
   /** Starts with that many managers, finds the services of before, and leaves one more. */
   private void reopen(int managers, String... services) {
-    try (Swarm swarm = builder(managers).start()) {
+    // Tasks of a manager that is left out wait nine heartbeats for it.
+    ClusterSpec quick = ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1));
+    try (Swarm swarm = builder(managers).cluster(quick).start()) {
       for (String service : services) {
         assertThat(swarm.services().await(service, PATIENCE))
             .isInstanceOf(Convergence.Converged.class);
