@@ -9,6 +9,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Health probes over the network: a connection, or one GET request.
@@ -25,7 +26,13 @@ public final class NetProbe {
 
   /** Whether a server accepts a connection. */
   public static ProbeResult tcp(InetAddress address, int port, Duration timeout) {
-    try (Socket socket = connect(address, port, timeout)) {
+    return tcp(null, address, port, timeout);
+  }
+
+  /** The same from an address of this machine; null for the one that its routes choose. */
+  public static ProbeResult tcp(
+      @Nullable InetAddress source, InetAddress address, int port, Duration timeout) {
+    try (Socket socket = connect(source, address, port, timeout)) {
       return new ProbeResult(true, 0, "connected to " + socket.getRemoteSocketAddress());
     } catch (IOException failure) {
       return failed(address, port, failure);
@@ -34,7 +41,13 @@ public final class NetProbe {
 
   /** Whether a GET is answered with a status from 200 to 399. */
   public static ProbeResult http(InetAddress address, int port, String path, Duration timeout) {
-    try (Socket socket = connect(address, port, timeout)) {
+    return http(null, address, port, path, timeout);
+  }
+
+  /** The same from an address of this machine; null for the one that its routes choose. */
+  public static ProbeResult http(
+      @Nullable InetAddress source, InetAddress address, int port, String path, Duration timeout) {
+    try (Socket socket = connect(source, address, port, timeout)) {
       String request =
           "GET "
               + path
@@ -69,12 +82,16 @@ public final class NetProbe {
     return new ProbeResult(healthy, healthy ? 0 : 1, statusLine);
   }
 
-  private static Socket connect(InetAddress address, int port, Duration timeout)
+  private static Socket connect(
+      @Nullable InetAddress source, InetAddress address, int port, Duration timeout)
       throws IOException {
     int millis = (int) Math.max(1, Math.min(Integer.MAX_VALUE, timeout.toMillis()));
     Socket socket = new Socket();
     try {
       socket.setSoTimeout(millis);
+      if (source != null) {
+        socket.bind(new InetSocketAddress(source, 0));
+      }
       socket.connect(new InetSocketAddress(address, port), millis);
       return socket;
     } catch (IOException failure) {

@@ -11,6 +11,7 @@ import io.swarm4j.model.Ip;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ final class ContainerProbes {
   private final @Nullable TaskContext context;
   private final Supplier<String> id;
   private final Supplier<@Nullable Ip> address;
+  private volatile @Nullable InetAddress source;
 
   /**
    * Of a container.
@@ -47,9 +49,9 @@ final class ContainerProbes {
   /** Carries out one probe. */
   ProbeResult run(Probe probe, Duration timeout) throws Exception {
     if (probe instanceof Probe.Http http) {
-      return NetProbe.http(reachedAt(), http.port(), http.path(), timeout);
+      return NetProbe.http(source(), reachedAt(), http.port(), http.path(), timeout);
     } else if (probe instanceof Probe.Tcp tcp) {
-      return NetProbe.tcp(reachedAt(), tcp.port(), timeout);
+      return NetProbe.tcp(source(), reachedAt(), tcp.port(), timeout);
     } else if (probe instanceof Probe.Exec exec) {
       return command(exec.command());
     } else if (probe instanceof Probe.Shell shell) {
@@ -58,6 +60,15 @@ final class ContainerProbes {
       return callback(callback.name());
     }
     return new ProbeResult(true, 0, "");
+  }
+
+  /** The host routes into an overlay only what comes from its address there. */
+  private @Nullable InetAddress source() throws SocketException {
+    Ip known = address.get();
+    if (source == null && known != null && runtime.kernel() != null) {
+      source = KernelNetworking.sourceFor(known);
+    }
+    return source;
   }
 
   private InetAddress reachedAt() {

@@ -1,5 +1,7 @@
 package io.swarm4j.docker;
 
+import java.util.TreeSet;
+import com.github.dockerjava.api.model.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.command.InspectContainerResponse;
@@ -184,6 +186,9 @@ final class GuestContainer implements Container {
             ? Math.toIntExact(Objects.requireNonNullElse(found.getState().getExitCodeLong(), 0L))
             : null;
     onStandstill.accept(exitCode);
+    if (kernel != null && !exit.isDone()) {
+      kernel.proxied(task, publishedPorts(found));
+    }
     if (!added || kernel == null) {
       runtime.networking().adopted(task, pid, own);
       // On overlays it has the task's addresses, whatever networks of the engine it is on, too.
@@ -198,6 +203,23 @@ final class GuestContainer implements Container {
       return kernel.joined(task, pid, own, serverOfNode(found));
     }
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** The container's own ports that the engine publishes. */
+  private static Set<Integer> publishedPorts(InspectContainerResponse container) {
+    Ports ports = container.getNetworkSettings().getPorts();
+    Set<Integer> published = new TreeSet<>();
+    if (ports != null) {
+      ports
+          .getBindings()
+          .forEach(
+              (port, bindings) -> {
+                if (bindings != null && bindings.length > 0) {
+                  published.add(port.getPort());
+                }
+              });
+    }
+    return published;
   }
 
   /** The name server that the container was given at its creation; null if none. */

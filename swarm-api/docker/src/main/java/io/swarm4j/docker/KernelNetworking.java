@@ -1,5 +1,11 @@
 package io.swarm4j.docker;
 
+import io.swarm4j.model.Subnet;
+import java.net.SocketException;
+import java.net.NetworkInterface;
+import java.net.InterfaceAddress;
+import java.net.Inet4Address;
+import java.net.InetAddress;
 import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Attachment;
@@ -145,6 +151,29 @@ final class KernelNetworking implements ContainerNetworking {
         ? CompletableFuture.completedFuture(null)
         : node.thenCompose(
             present -> present.joined(task, NetworkNamespace.ofProcess(pid), server));
+  }
+
+  /** See {@link KernelNode#proxied}. */
+  void proxied(TaskId task, Set<Integer> ports) {
+    node.thenAccept(present -> present.proxied(task, ports));
+  }
+
+  /**
+   * The address from which this process reaches a container on an overlay; null if it is on none.
+   * The host tells that also while the swarm's state is not known.
+   */
+  static @Nullable InetAddress sourceFor(Ip container) throws SocketException {
+    return NetworkInterface.networkInterfaces()
+        .filter(device -> device.getName().startsWith("s4jb"))
+        .flatMap(bridge -> bridge.getInterfaceAddresses().stream())
+        .filter(own -> own.getAddress() instanceof Inet4Address)
+        .filter(
+            own ->
+                new Subnet(Ip.parse(own.getAddress().getHostAddress()), own.getNetworkPrefixLength())
+                    .contains(container))
+        .map(InterfaceAddress::getAddress)
+        .findFirst()
+        .orElse(null);
   }
 
   /** Comes before a container that may keep running loses the networks of a task. Blocks. */

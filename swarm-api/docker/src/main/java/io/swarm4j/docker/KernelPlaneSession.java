@@ -127,7 +127,7 @@ final class KernelPlaneSession {
               if (failure != null) {
                 LOG.debug("the rules of the host are looked at again", failure);
               } else if (restored) {
-                LOG.warn("the host's firewall lacked the swarm's rules, and has them now");
+                LOG.info("the swarm's rules in the host's firewall and routing are back in place");
               }
               loop.schedule(FLUSH_CHECK, this::watchForFlush);
             });

@@ -12,7 +12,7 @@ final class KernelEvidence {
   private static final String KERNEL =
       "for i in 'ip -o addr' 'ip route' 'ip neigh' 'ip -o link show type bridge_slave'"
           + " 'bridge fdb show' 'nft list table ip swarm4j' 'iptables -S FORWARD'"
-          + " 'iptables -S DOCKER-USER' 'ss -lun'; do echo \"--- $i\"; $i 2>&1; done";
+          + " 'iptables -S' 'ip rule' 'ss -lun'; do echo \"--- $i\"; $i 2>&1; done";
 
   private KernelEvidence() {}
 

@@ -2,116 +2,93 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.network.dataplane.Difference;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rules that overlays need in the iptables of a host, where a packet that is dropped stays so
- * whatever a table of ours says. Blocks.
+ * Keeps the rules that overlays need in the iptables of a host, where a packet that is dropped
+ * stays so whatever a table of ours says. {@link FilterTable} tells which, and where. Blocks.
  *
- * <p>A Docker Engine drops what is forwarded to containers, and from bridges on which it has none;
- * it leaves the chain DOCKER-USER to others. One that makes its firewall by nftables has no such
- * chain, and is told by the options of its networks instead. A firewall such as ufw drops what
- * containers ask the name server on their bridge.
+ * <p>A Docker Engine drops what is forwarded to containers, and from bridges on which it has none.
+ * One that makes its firewall by nftables is told by the options of its networks instead. A
+ * firewall such as ufw drops what containers ask the name server on their bridge.
  */
 final class HostFirewall {
   private static final Logger log = LoggerFactory.getLogger(HostFirewall.class);
-  private static final String OURS = "--comment swarm4j";
 
-  /** Our rules of one chain. */
-  private record Chain(String name, List<String> matches) {
-    Stream<String> rules() {
-      return matches.stream()
-          .map(match -> name + " " + match + " -m comment " + OURS + " -j ACCEPT");
-    }
+  /**
+   * Names the program of each back end of iptables: a packet has to pass both. The legacy one is
+   * not asked unless it is in use, because that would bring its table into being.
+   */
+  private static final String BACK_ENDS =
+      """
+      if ! command -v iptables-nft > /dev/null; then echo iptables; exit; fi
+      echo iptables-nft
+      if grep -qs filter /proc/net/ip_tables_names; then echo iptables-legacy; fi
+      """;
+
+  private final NamespaceTools host;
+
+  HostFirewall(NamespaceTools host) {
+    this.host = host;
   }
 
-  /** What published ports lead to, the engine's own among them, and the replies. */
-  private static final Chain FORWARDED =
-      new Chain(
-          "DOCKER-USER",
-          List.of(
-              "-o s4jb+ -m conntrack --ctstate DNAT",
-              "-i s4jb+ -m conntrack --ctstate RELATED,ESTABLISHED",
-              "-i s4jb+ -m conntrack --ctstate DNAT"));
-
-  /** Only at the bridge's own address: other name servers of the host stay behind its firewall. */
-  private static final Chain QUERIES =
-      new Chain(
-          "INPUT",
-          List.of(
-              "-i s4jb+ -p udp --dport 53 -m addrtype --dst-type LOCAL --limit-iface-in",
-              "-i s4jb+ -p tcp --dport 53 -m addrtype --dst-type LOCAL --limit-iface-in"));
-
-  private final NetworkNamespace namespace;
-  private final CommandRunner commands;
-
-  HostFirewall(NetworkNamespace namespace, CommandRunner commands) {
-    this.namespace = namespace;
-    this.commands = commands;
-  }
-
-  /** Inserts the rules that are missing; returns whether there were any. */
+  /** Puts the rules in their places; returns whether any was missing or elsewhere. */
   boolean open() {
-    boolean inserted = open(FORWARDED);
-    try {
-      inserted |= open(QUERIES);
-    } catch (KernelException unsupported) {
-      // Most hosts need no such rules; DroppedQueries tells of those that do.
-      log.debug("iptables takes no rules for name servers", unsupported);
+    boolean changed = false;
+    for (Map.Entry<String, FilterTable> table : tables().entrySet()) {
+      changed |= change(table.getKey(), table.getValue().forwarding());
+      changed |= change(table.getKey(), table.getValue().queries());
     }
-    return inserted;
+    return changed;
   }
 
-  private boolean open(Chain chain) {
-    if (!lacksRules(chain)) {
-      return false;
-    }
-    List<String> missing = chain.rules().filter(rule -> !succeeds("-C " + rule)).toList();
-    missing.forEach(rule -> iptables("-I " + rule));
-    return !missing.isEmpty();
-  }
-
-  /** A chain that accepts everything needs none, and is not brought into being for them. */
-  private boolean lacksRules(Chain chain) {
-    try {
-      List<String> present = iptables("-S " + chain.name()).lines().toList();
-      return !present.equals(List.of("-P " + chain.name() + " ACCEPT"))
-          && present.stream().filter(rule -> rule.contains(OURS)).count() < chain.matches().size();
-    } catch (KernelException noSuchChainOrProgram) {
-      return false;
-    }
-  }
-
-  /** What keeps published ports from answering. */
+  /** What keeps published ports from answering, or the operator's rules from counting. */
   List<Difference> differences() {
-    return lacksRules(FORWARDED)
-        ? List.of(new Difference("iptables, chain " + FORWARDED.name(), "rules for s4jb+", ""))
-        : List.of();
+    List<Difference> found = new ArrayList<>();
+    tables()
+        .forEach(
+            (program, table) -> {
+              if (!table.forwarding().isEmpty()) {
+                String wanted = "rules for s4jb+ after those of DOCKER-USER and FORWARD";
+                found.add(new Difference(program + ", chain " + FilterTable.FORWARD, wanted, ""));
+              }
+            });
+    return found;
   }
 
   void close() {
-    for (String rule : Stream.of(FORWARDED, QUERIES).flatMap(Chain::rules).toList()) {
-      while (succeeds("-D " + rule)) {
-        // it may have been inserted twice
+    tables().forEach((program, table) -> change(program, table.removal()));
+  }
+
+  /** By the program that changes them. */
+  private Map<String, FilterTable> tables() {
+    Map<String, FilterTable> tables = new LinkedHashMap<>();
+    for (String program : host.run("sh", "-c", BACK_ENDS).lines().toList()) {
+      try {
+        tables.put(program, FilterTable.parse(host.run(program, "-w", "-S")));
+      } catch (KernelException absent) {
+        log.trace("{} has no rules to list", program, absent);
       }
     }
+    return tables;
   }
 
-  private boolean succeeds(String arguments) {
-    try {
-      iptables(arguments);
-      return true;
-    } catch (KernelException noSuchRuleOrProgram) {
+  /** In one step. It fails if others have changed the table since: the next check tries again. */
+  private boolean change(String program, List<String> changes) {
+    if (changes.isEmpty()) {
       return false;
     }
-  }
-
-  private String iptables(String arguments) {
-    List<String> command = new ArrayList<>(List.of("iptables", "-w"));
-    command.addAll(List.of(arguments.split(" ", -1)));
-    return commands.run(namespace.command(command.toArray(String[]::new)), "");
+    String input = "*filter\n" + String.join("\n", changes) + "\nCOMMIT\n";
+    try {
+      host.commands().run(host.namespace().command(program + "-restore", "-w", "-n"), input);
+      return true;
+    } catch (KernelException refused) {
+      log.debug("{} does not take the node's rules", program, refused);
+      return false;
+    }
   }
 }

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param tasks the tasks of this node that reach services by virtual addresses
  * @param keys from which the encryption of overlays is derived, the newest last
  * @param port UDP port of overlays; 0 for the one that the plane was built with
+ * @param called ports of containers on overlays that programs of the host call
  */
 public record KernelConfig(
     long revision,
@@ -28,7 +29,8 @@ public record KernelConfig(
     Set<Ip> tasksHere,
     List<LocalTask> tasks,
     List<OverlayKey> keys,
-    int port) {
+    int port,
+    Set<Target> called) {
 
   /** Copies all. */
   public KernelConfig {
@@ -37,6 +39,19 @@ public record KernelConfig(
     tasksHere = Set.copyOf(tasksHere);
     tasks = List.copyOf(tasks);
     keys = List.copyOf(keys);
+    called = Set.copyOf(called);
+  }
+
+  /** One in which the host calls no container. */
+  public KernelConfig(
+      long revision,
+      List<Overlay> overlays,
+      List<PublishedPort> published,
+      Set<Ip> tasksHere,
+      List<LocalTask> tasks,
+      List<OverlayKey> keys,
+      int port) {
+    this(revision, overlays, published, tasksHere, tasks, keys, port, Set.of());
   }
 
   /** With the port that the plane was built with. */
@@ -76,17 +91,18 @@ public record KernelConfig(
                 .collect(Collectors.toUnmodifiableSet()),
         tasks,
         keys,
-        port);
+        port,
+        called);
   }
 
   /** The same with other published ports. */
   KernelConfig withPublished(List<PublishedPort> ports) {
-    return new KernelConfig(revision, overlays, ports, tasksHere, tasks, keys, port);
+    return new KernelConfig(revision, overlays, ports, tasksHere, tasks, keys, port, called);
   }
 
   /** The same with other tasks. */
   KernelConfig withTasks(List<LocalTask> others) {
-    return new KernelConfig(revision, overlays, published, tasksHere, others, keys, port);
+    return new KernelConfig(revision, overlays, published, tasksHere, others, keys, port, called);
   }
 
   /** A node without anything to do. */

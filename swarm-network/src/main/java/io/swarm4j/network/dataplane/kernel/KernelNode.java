@@ -327,6 +327,19 @@ public final class KernelNode {
             loop);
   }
 
+  /**
+   * The engine publishes ports of a task's container. Its proxy, a program of the host, has to
+   * reach them.
+   */
+  public void proxied(TaskId task, Set<Integer> ports) {
+    loop.execute(
+        () -> {
+          if (intended.proxy(task, Set.copyOf(ports))) {
+            touch();
+          }
+        });
+  }
+
   /** What the container of a task sees beside that one's networks; null if nothing. */
   public @Nullable Outlook outlook(TaskId task) {
     return outlooks.get(task);
@@ -351,6 +364,7 @@ public final class KernelNode {
     NetworkNamespace namespace = namespaces.remove(task);
     connected.remove(task);
     intended.know(task, null);
+    intended.proxy(task, Set.of());
     waiting.removeIf(ready -> ready.task().id().equals(task) && ready.done().cancel(false));
     if (namespace == null || namespaces.containsValue(namespace)) {
       return touch();

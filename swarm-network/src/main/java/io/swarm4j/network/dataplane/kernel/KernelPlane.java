@@ -127,7 +127,7 @@ public final class KernelPlane implements AutoCloseable {
    * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
    * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}.
    *
-   * @return whether rules were missing
+   * @return whether rules or routes were missing, or out of place
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
     return onLoop(
@@ -136,7 +136,7 @@ public final class KernelPlane implements AutoCloseable {
           if (present == null) {
             return false;
           } else if (kernel.hasTable()) {
-            return kernel.reopenFirewall();
+            return kernel.restoreRules(present);
           }
           restore(present);
           return true;
@@ -150,6 +150,8 @@ public final class KernelPlane implements AutoCloseable {
           KernelConfig present = inForce;
           if (present != null && certain && !kernel.devices().areJoined(present.overlays())) {
             restore(present);
+          } else if (present != null && certain) {
+            kernel.restoreRules(present); // the engine has put its own first
           }
           return null;
         });

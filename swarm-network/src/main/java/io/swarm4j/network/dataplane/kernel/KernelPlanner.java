@@ -12,11 +12,13 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Target;
 import io.swarm4j.network.dns.Askers.Outlook;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ final class KernelPlanner {
   private final ServiceShares shares;
   private final Overlays overlays;
   private final Map<TaskId, Latecomer> latecomers = new HashMap<>();
+  private final Map<TaskId, Set<Integer>> proxied = new HashMap<>();
   private Map<TaskId, Outlook> outlooks = Map.of();
 
   /**
@@ -92,14 +95,37 @@ final class KernelPlanner {
         overlays.all(state).stream()
             .filter(overlay -> !overlay.encrypted() || !keys.isEmpty())
             .toList();
+    List<LocalTask> tasks = tasks(state, namespaces);
     return new KernelConfig(
         state.revision(),
         present,
         shares.published(),
         overlays.here(),
-        tasks(state, namespaces),
+        tasks,
         keys,
-        state.cluster().spec().dataPathPort());
+        state.cluster().spec().dataPathPort(),
+        called(state, tasks));
+  }
+
+  /** The ports behind the engine's proxy, and the ways back to the engine's name server. */
+  private Set<Target> called(State state, List<LocalTask> tasks) {
+    Set<Target> called = new HashSet<>();
+    proxied.forEach(
+        (id, ports) ->
+            addresses(Stream.ofNullable(state.task(id)).toList())
+                .forEach(address -> ports.forEach(port -> called.add(new Target(address, port)))));
+    for (LocalTask task : tasks) {
+      if (task.detour() instanceof BeforeEngine detour) {
+        called.add(new Target(detour.container(), detour.wayBack().getPort()));
+      }
+    }
+    return called;
+  }
+
+  /** Notes the ports of a task that its engine publishes; whether they are others than before. */
+  boolean proxy(TaskId task, Set<Integer> ports) {
+    Set<Integer> before = ports.isEmpty() ? proxied.remove(task) : proxied.put(task, ports);
+    return !ports.equals(before == null ? Set.of() : before);
   }
 
   /** Notes whose task it is; null if it has no owner any more. */

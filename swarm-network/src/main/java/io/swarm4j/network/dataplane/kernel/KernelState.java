@@ -21,6 +21,7 @@ final class KernelState {
   private final NftChanges session;
   private final Ipsec ipsec;
   private final HostFirewall firewall;
+  private final HostRouting routing;
 
   /** Whether the kernel can do what {@link StaleFlows} needs. */
   private boolean movesFlows;
@@ -33,7 +34,8 @@ final class KernelState {
     this.tasks = new TaskNamespaces(host);
     this.session = commands.nft(namespace);
     this.ipsec = new Ipsec(namespace, commands);
-    this.firewall = new HostFirewall(namespace, commands);
+    this.firewall = new HostFirewall(host);
+    this.routing = new HostRouting(host);
   }
 
   HostDevices devices() {
@@ -61,7 +63,8 @@ final class KernelState {
     } else {
       removeIpv6();
     }
-    tryToAdd(NatTable.FORGET_SOON, "published ports get no time-outs of their own");
+    routing.put(config.overlays());
+    tryToAdd(FlowTimeouts.inHost(), "half-closed connections get no answer after a minute");
     tryToAdd(DroppedQueries.create(), "a firewall that drops queries for names goes unnoticed");
     followFlows(NatTable.ofHost(config));
     firewall.open();
@@ -103,9 +106,10 @@ final class KernelState {
         .anyMatch(words -> List.of(words).equals(List.of("table", Family.V4.word, NatTable.NAME)));
   }
 
-  /** Gives the host's iptables the rules that they lack; returns whether there were any. */
-  boolean reopenFirewall() {
-    return firewall.open();
+  /** Puts routes and the rules of iptables back in place; returns whether any was not. */
+  boolean restoreRules(KernelConfig inForce) {
+    boolean routes = routing.put(inForce.overlays());
+    return firewall.open() || routes;
   }
 
   private void removeIpv6() {
@@ -145,6 +149,7 @@ final class KernelState {
     ipsec.begin(last, next, table, nextTable);
     // First traffic to removed endpoints stops, and last the routes to new ones take effect.
     devices.change(before.overlays(), after.overlays(), port(after));
+    routing.change(before.overlays(), after.overlays());
     NatTable old = NatTable.ofHost(before.without(after));
     NatTable fresh = NatTable.ofHost(after.without(before));
     List<String> changes = old.changesTo(fresh);
@@ -175,6 +180,7 @@ final class KernelState {
     found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
     Differences.add("nftables of the host", host, NatTable.ofHost(config), found);
     found.addAll(firewall.differences());
+    found.addAll(routing.differences(config.overlays()));
     Differences.add("nftables of the host for IPv6", host, NatTable.ofHostIpv6(config), found);
     return found;
   }
@@ -186,6 +192,7 @@ final class KernelState {
     host.nft(Family.V4.removal());
     removeIpv6();
     devices.removeAll();
+    routing.remove();
   }
 
   void close() {

@@ -20,6 +20,11 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     batch(changes, "ip", "-batch", "-");
   }
 
+  /** The same for one address family, such as {@code -6}. */
+  void ip(String family, List<String> changes) {
+    batch(changes, "ip", family, "-batch", "-");
+  }
+
   void bridge(List<String> changes) {
     batch(changes, "bridge", "-batch", "-");
   }

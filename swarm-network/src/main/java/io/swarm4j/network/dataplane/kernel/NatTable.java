@@ -82,8 +82,8 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       return addChain("nat", name, hook, priority, rules);
     }
 
-    private List<String> addChain(
-        String kind, String name, String hook, int priority, List<String> rules) {
+    /** The same for one of any type. */
+    List<String> addChain(String kind, String name, String hook, int priority, List<String> rules) {
       String chain =
           "{ type " + kind + " hook " + hook + " priority " + priority + "; policy accept; }";
       List<String> commands = new ArrayList<>(List.of(add("chain", name, chain)));
@@ -105,8 +105,19 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     }
   }
 
-  private static final String HERE = "here";
-  private static final String SUBNETS = "subnets";
+  /** The addresses on overlays that are at this node; of IPv4 alone. */
+  static final String HERE = "here";
+
+  static final String SUBNETS = "subnets";
+
+  /** The node's own addresses on overlays. */
+  static final String GATEWAYS = "gateways";
+
+  /** See {@link KernelConfig#called}. */
+  static final String CALLED = "called";
+
+  /** Translations of the operator and the engine have the priorities -100 and 100, and go first. */
+  private static final int LATER = 10;
 
   /** Pairs of an overlay's bridge and itself: nft cannot compare the two interfaces of a packet. */
   private static final String WITHIN = "within";
@@ -125,7 +136,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
 
   /** The swarm's name servers keep their port on overlays, though a service publishes it. */
   private static final String NAMES =
-      "ip daddr @" + SUBNETS + " meta l4proto { tcp, udp } th dport 53 accept";
+      "ip daddr @" + GATEWAYS + " meta l4proto { tcp, udp } th dport 53 accept";
 
   private static final String LOOPBACK = "127.0.0.0/8";
 
@@ -139,23 +150,15 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           "iifname \"s4jb*\" ip saddr " + LOOPBACK + " drop");
 
   /** A published port led to a task: if elsewhere, its replies have to come back through here. */
-  private static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
+  static final String FROM_MESH = "ct status dnat oifname \"s4jb*\"";
 
   /** A task talks to an external host, which does not know the way to an overlay. */
   private static final String LEAVES =
-      " saddr @" + SUBNETS + " oifname != \"lo\" oifname != \"s4jb*\" masquerade";
-
-  /**
-   * Makes the host forget connections to published ports soon after their end, which is the default
-   * only after two minutes. An engine deletes what it finds of a container that has ended by the
-   * addresses and ports of its clients; who has used a port again meanwhile, would be cut off.
-   */
-  static final List<String> FORGET_SOON =
-      List.of(
-          "add ct timeout ip "
-              + NAME
-              + " brief { protocol tcp; l3proto ip; policy = { time_wait : 1, close : 1 }; }",
-          "insert rule ip " + NAME + " postrouting " + FROM_MESH + " ct timeout set \"brief\"");
+      " saddr @"
+          + SUBNETS
+          + " oifname != \"lo\" oifname != \"s4jb*\" "
+          + Steering.NOT_FOREIGN
+          + " fib saddr type != local masquerade";
 
   /** Virtual addresses without a backend. */
   private static final String UNSERVED = "unserved";
@@ -219,8 +222,9 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     }
     config.tasksHere().forEach(ip -> found.put(HERE, ip.toString(), ""));
     for (Overlay overlay : config.overlays()) {
-      found.addOverlay(overlay, overlay.subnet());
+      found.addOverlay(overlay, overlay.subnet(), overlay.address());
     }
+    config.called().forEach(found::addCalled);
     return found.table();
   }
 
@@ -229,9 +233,10 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     Elements found = new Elements(Family.V6);
     for (Overlay overlay : config.overlays()) {
       if (overlay.ipv6() != null) {
-        found.addOverlay(overlay, overlay.ipv6());
+        found.addOverlay(overlay, overlay.ipv6(), overlay.ipv6().address());
       }
     }
+    config.called().forEach(found::addCalled);
     return found.table();
   }
 
@@ -302,7 +307,14 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       byMap.computeIfAbsent(map, name -> new TreeMap<>()).put(key, value);
     }
 
-    void addOverlay(Overlay overlay, Subnet subnet) {
+    void addCalled(Target target) {
+      if (Family.of(target.address()) == family) {
+        put(CALLED, target.address() + " . " + target.port(), "");
+      }
+    }
+
+    void addOverlay(Overlay overlay, Subnet subnet, Ip own) {
+      put(GATEWAYS, own.toString(), "");
       put(SUBNETS, subnet.first() + "/" + subnet.prefix(), "");
       put(WITHIN, "\"" + overlay.bridge() + "\" . \"" + overlay.bridge() + "\"", "");
     }
@@ -343,6 +355,8 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
 
   private void createHost(List<String> commands) {
     add("set", SUBNETS, " { type " + family.type + "; flags interval; }", commands);
+    add("set", GATEWAYS, " { type " + family.type + "; }", commands);
+    add("set", CALLED, " { type " + family.type + " . inet_service; }", commands);
     List<String> masked = new ArrayList<>();
     if (family == Family.V4) {
       createPublished(commands);
@@ -350,8 +364,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       masked.add(FROM_MESH + " ip saddr @" + SUBNETS + " masquerade");
       masked.add(FROM_MESH + " ip saddr " + LOOPBACK + " masquerade");
     }
-    masked.add(family.word + LEAVES);
+    masked.add("oifname \"s4jb*\" " + Steering.called(family) + " fib saddr type local masquerade");
     createHook("postrouting", 90, masked, commands);
+    commands.addAll(
+        family.addNat("leaving", "postrouting", 100 + LATER, List.of(family.word + LEAVES)));
+    commands.addAll(Steering.create(family));
     add("set", WITHIN, " { type ifname . ifname; }", commands);
     commands.addAll(family.addFilter("isolate", "forward", 0, ISOLATION));
   }
@@ -365,10 +382,14 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
     createHook(
         "prerouting",
-        -110,
+        -100 + LATER,
         List.of(NAMES, "ip daddr != " + LOOPBACK + " " + bound, open),
         commands);
-    createHook("output", -110, List.of(NAMES, bound, open, "ip daddr 127.0.0.1 " + port), commands);
+    createHook(
+        "output",
+        -100 + LATER,
+        List.of(NAMES, bound, open, "ip daddr 127.0.0.1 " + port),
+        commands);
     commands.addAll(family.addFilter("loopback", "prerouting", -300, NO_LOOPBACK));
   }
 
@@ -394,12 +415,13 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
         String nextSlot = "meta priority set numgen inc mod " + rest[0] + " offset 1 ";
+        String steer = kind == Kind.VIP ? "" : Steering.MARK + " ";
         String lookup = " " + kind.key(family) + " . meta priority map @" + map;
         String type = kind.keyType(family) + " . classid : " + kind.endpointType(family);
         add("map", map, " { type " + type + "; }", commands);
         add("chain", map, "", commands);
         commands.add("flush chain " + family.table() + " " + map);
-        add("rule", map, protocol + nextSlot + kind.translation(family) + lookup, commands);
+        add("rule", map, protocol + nextSlot + steer + kind.translation(family) + lookup, commands);
       }
     }
   }

@@ -19,6 +19,9 @@ final class OverlayDevices {
   /** What VXLAN over IPv4 adds to each packet, in bytes. */
   static final int OVERHEAD = 50;
 
+  /** {@link HostRouting} makes the route to the subnet, in another table. */
+  private static final String NO_ROUTE = " noprefixroute";
+
   private OverlayDevices() {}
 
   /** The link-layer address of the holder of {@code ip} on an overlay. */
@@ -64,7 +67,7 @@ final class OverlayDevices {
     String bridge = overlay.bridge();
     return List.of(
         "link add " + bridge + " address " + linkAddress(overlay.address()) + " type bridge",
-        "addr add " + address(overlay) + " dev " + bridge,
+        "addr add " + address(overlay) + " dev " + bridge + NO_ROUTE,
         "link set " + bridge + " mtu " + mtu + " up");
   }
 
@@ -74,7 +77,7 @@ final class OverlayDevices {
     return List.of(
         "addr flush dev " + bridge + " scope global",
         setLinkAddress(overlay),
-        "addr add " + address(overlay) + " dev " + bridge);
+        "addr add " + address(overlay) + " dev " + bridge + NO_ROUTE);
   }
 
   /** After a reboot an engine makes the bridges of its networks, with random ones. */
@@ -84,7 +87,8 @@ final class OverlayDevices {
 
   /** The {@code ip} commands that give an overlay's bridge its IPv6 address, for use at once. */
   static List<String> addIpv6(Overlay overlay) {
-    return List.of("addr replace " + ipv6(overlay) + " dev " + overlay.bridge() + " nodad");
+    return List.of(
+        "addr replace " + ipv6(overlay) + " dev " + overlay.bridge() + " nodad" + NO_ROUTE);
   }
 
   /**

@@ -65,6 +65,7 @@ final class TaskNamespaces {
       commands.addAll(detour.create());
     }
     unlessGone(task.namespace(), () -> in(task).nft(commands));
+    unlessGone(task.namespace(), () -> FlowTimeouts.inTask(in(task)));
   }
 
   /** The name server of its engine in a container; empty if it has none. */

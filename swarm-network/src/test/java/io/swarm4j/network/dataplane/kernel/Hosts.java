@@ -132,6 +132,11 @@ final class Hosts implements AutoCloseable {
         "up");
     run(name, "ip", "addr", "add", address + "/24", "dev", "eth0");
     run(name, "ip", "route", "add", "default", "via", gateway.toString());
+    serve(name);
+  }
+
+  /** Lets a task or host serve its name on port 80, and the client's address on /cgi-bin/who. */
+  void serve(String name) throws IOException {
     Path home = Files.createDirectories(pages.resolve(name).resolve("cgi-bin")).getParent();
     Files.writeString(home.resolve("index.html"), name);
     Path who = home.resolve("cgi-bin/who");
@@ -141,6 +146,20 @@ final class Hosts implements AutoCloseable {
     servers.add(
         ProcessCommands.start(
             namespace(name).command(BUSYBOX, "httpd", "-f", "-p", "80", "-h", home.toString())));
+    awaitListener(name, 80);
+  }
+
+  /** Lets a task or host take connections, and neither answer nor close them. */
+  void keepConnections(String name, int port) {
+    String script = "$s = IO::Socket::INET->new(Listen => 9, LocalPort => $ARGV[0]); sleep";
+    servers.add(
+        ProcessCommands.start(
+            namespace(name).command("perl", PERL_SOCKETS, "-e", script, "" + port)));
+    awaitListener(name, port);
+  }
+
+  private void awaitListener(String name, int port) {
+    run(name, "sh", "-c", "until ss -Hltn sport = " + port + " | grep -q .; do :; done");
   }
 
   /** Lets a task answer each datagram to port 90 by its name. */
@@ -179,7 +198,7 @@ final class Hosts implements AutoCloseable {
         ProcessCommands.start(
             namespace(host)
                 .command(BUSYBOX, "httpd", "-f", "-p", "127.0.0.1:" + port, "-h", home)));
-    run(host, "sh", "-c", "until ss -Hltn sport = " + port + " | grep -q .; do :; done");
+    awaitListener(host, port);
   }
 
   /** A task's address of the other family, for use at once. */

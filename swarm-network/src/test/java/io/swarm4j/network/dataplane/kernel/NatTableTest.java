@@ -86,9 +86,9 @@ class NatTableTest {
     assertThat(NatTable.ofHostIpv6(config).create(true))
         .contains(
             "add element ip6 swarm4j subnets { fd00::/64 }",
-            "add rule ip6 swarm4j postrouting ip6 saddr @subnets oifname != \"lo\""
-                + " oifname != \"s4jb*\" masquerade")
-        .noneMatch(command -> command.contains("prerouting"));
+            "add rule ip6 swarm4j leaving ip6 saddr @subnets oifname != \"lo\""
+                + " oifname != \"s4jb*\" ct mark & 0x2000 == 0 fib saddr type != local masquerade")
+        .noneMatch(command -> command.contains("published"));
     assertThat(NatTable.ofHostIpv6(KernelConfig.empty(1)).isEmpty()).isTrue();
   }
 
