@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param featureLevel the newest {@link FeatureLevel} that it knows
  * @param relay how other machines reach its tasks; null where they do without, or cannot
  * @param images which images it can run; null if it did not say
+ * @param hostSubnets what its host uses beside the swarm: routes, and networks of its engine; new
+ *     networks keep clear of them
  */
 @RecordBuilder
 public record NodeDescription(
@@ -38,7 +40,8 @@ public record NodeDescription(
     String trouble,
     int featureLevel,
     @Nullable Relay relay,
-    @Nullable Images images)
+    @Nullable Images images,
+    List<Subnet> hostSubnets)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -131,7 +134,8 @@ public record NodeDescription(
         trouble,
         featureLevel,
         relay,
-        null);
+        null,
+        List.of());
   }
 
   public NodeDescription {
@@ -142,6 +146,7 @@ public record NodeDescription(
     engineLabels = Copies.map(engineLabels);
     plugins = Copies.list(plugins);
     stuckRemovals = Copies.list(stuckRemovals);
+    hostSubnets = Copies.list(hostSubnets);
     trouble = Copies.or(trouble, "");
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);
   }

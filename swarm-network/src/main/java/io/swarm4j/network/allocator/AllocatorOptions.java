@@ -13,7 +13,8 @@ import java.util.List;
  *     machine
  * @param addressForEveryNode whether a node gets an address of its own on each network that its
  *     tasks use, and on the ingress network, as kernel data planes need it
- * @param foreignRoutes ranges that no network may overlap, such as the networks of the hosts
+ * @param foreignRoutes ranges that no network may overlap, such as the networks of the hosts; what
+ *     nodes report of their hosts takes their place
  * @param coolDown how long an address that was freed is not reused
  */
 public record AllocatorOptions(

@@ -26,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,7 @@ final class AllocatorState {
   private final LinkedHashSet<ServiceId> drainedServices = new LinkedHashSet<>();
   private final ArrayDeque<TaskId> newTasks = new ArrayDeque<>();
   private final LinkedHashSet<NodeId> dirtyNodes = new LinkedHashSet<>();
+  private boolean hostsChanged;
 
   /** Takes over what the store says; what is left to do stands in the queues afterwards. */
   AllocatorState(
@@ -72,6 +74,7 @@ final class AllocatorState {
     tasks = new TaskBook(networks, services, tx, options.addressForEveryTask());
     nodes = new NodeBook(networks);
     addressForEveryNode = options.addressForEveryNode();
+    networks.noteHosts(tx);
     for (Network network : tx.networks()) {
       networks.note(network);
       if (network.spec().ingress() || !network.pools().isEmpty()) {
@@ -131,6 +134,7 @@ final class AllocatorState {
   }
 
   private void absorbNode(@Nullable Node before, @Nullable Node after) {
+    hostsChanged |= !hostOf(before).equals(hostOf(after));
     if (before == null && after != null) {
       markDirty(after.id());
     } else if (before != null && after == null) {
@@ -138,6 +142,13 @@ final class AllocatorState {
       dirtyNodes.remove(before.id());
       waiters.remove(before.id());
     }
+  }
+
+  /** What of a node subnets have to avoid. */
+  private static List<?> hostOf(@Nullable Node node) {
+    return node == null || node.description().hostSubnets().isEmpty()
+        ? List.of()
+        : List.of(node.description().hostSubnets(), node.status().address());
   }
 
   private void markDirty(@Nullable NodeId node) {
@@ -224,6 +235,11 @@ final class AllocatorState {
    */
   boolean work(Transaction tx) {
     tasks.startTurn(tx);
+    if (hostsChanged) {
+      hostsChanged = false;
+      networks.noteHosts(tx);
+      waiters.freed(Shortage.Scarce.NETWORKS);
+    }
     for (ServiceId id : drainedServices) {
       Service service = tx.service(id);
       if (service == null || !Holdings.isHolder(tx, service)) {

@@ -66,6 +66,11 @@ final class NetworkBook {
     return ingress;
   }
 
+  /** Keeps new subnets clear of what the nodes report of their hosts. */
+  void noteHosts(State state) {
+    subnets.avoidHosts(state.nodes());
+  }
+
   /** Takes note of a network as it is stored. */
   void note(Network network) {
     if (network.spec().ingress()) {
@@ -187,7 +192,8 @@ final class NetworkBook {
     for (Subnet source : sources) {
       SubnetAllocator.Clash clash = subnets.clash(source, null);
       if (clash != null && clash.network() == null && clash.present().covers(source)) {
-        return "the host has a route to "
+        return (clash.node().isEmpty() ? "the host" : "node " + clash.node())
+            + " has a route to "
             + clash.present()
             + ": give the network a subnet of its own, or the swarm another --default-addr-pool";
       }

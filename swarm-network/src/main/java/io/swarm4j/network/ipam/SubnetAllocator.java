@@ -2,13 +2,16 @@ package io.swarm4j.network.ipam;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Subnet;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +20,13 @@ import org.jspecify.annotations.Nullable;
  * <p>The lowest free one is next. Mutable and not thread-safe.
  */
 public final class SubnetAllocator {
-  private final List<Subnet> foreignRoutes;
+  private static final Pattern IPV4 = Pattern.compile("\\d+(\\.\\d+){3}");
+
+  private final List<Subnet> initialRoutes;
+
+  /** Each with the node that has reported it; empty for none. */
+  private Map<Subnet, String> foreignRoutes = Map.of();
+
   private final TreeMap<Ip, Taken> taken = new TreeMap<>();
 
   /** Per pool and prefix, where the search continues; nothing before it is free. */
@@ -27,11 +36,30 @@ public final class SubnetAllocator {
    * No subnet taken.
    *
    * @param foreignRoutes ranges that belong to others, such as the networks of the hosts; they may
-   *     overlap each other; default routes do not count
+   *     overlap each other; default routes do not count. They hold until nodes report theirs: see
+   *     {@link #avoidHosts}
    */
   public SubnetAllocator(List<Subnet> foreignRoutes) {
-    this.foreignRoutes =
+    this.initialRoutes =
         foreignRoutes.stream().filter(route -> route.prefix() > 0).map(Ranges::aligned).toList();
+    avoidHosts(List.of());
+  }
+
+  /** From now on keeps clear of what these nodes report of their hosts, and of their addresses. */
+  public void avoidHosts(Iterable<Node> nodes) {
+    Map<Subnet, String> found = new LinkedHashMap<>();
+    for (Node node : nodes) {
+      List<Subnet> reported = node.description().hostSubnets();
+      reported.forEach(subnet -> found.putIfAbsent(Ranges.aligned(subnet), node.hostname()));
+      if (!reported.isEmpty() && IPV4.matcher(node.status().address()).matches()) {
+        found.putIfAbsent(new Subnet(Ip.parse(node.status().address()), 32), node.hostname());
+      }
+    }
+    if (found.isEmpty()) {
+      initialRoutes.forEach(route -> found.put(route, ""));
+    }
+    foreignRoutes = found;
+    hints.clear();
   }
 
   /**
@@ -40,8 +68,14 @@ public final class SubnetAllocator {
    * @param wanted the subnet
    * @param present what it overlaps
    * @param network whose that is; null for a foreign route
+   * @param node the name of the node that has the foreign route; empty if it is not known
    */
-  public record Clash(Subnet wanted, Subnet present, @Nullable NetworkId network) {
+  public record Clash(Subnet wanted, Subnet present, @Nullable NetworkId network, String node) {
+
+    /** One in which no node has a part. */
+    public Clash(Subnet wanted, Subnet present, @Nullable NetworkId network) {
+      this(wanted, present, network, "");
+    }
 
     /**
      * The refusal as text.
@@ -54,16 +88,16 @@ public final class SubnetAllocator {
           + " overlaps "
           + present
           + (network == null
-              ? ", a route outside the swarm"
+              ? ", a route outside the swarm" + (node.isEmpty() ? "" : " on node " + node)
               : " of network '" + networkName + "' (" + network + ")");
     }
   }
 
   /** What overlaps {@code subnet}, not counting what {@code self} has; null if it is free. */
   public @Nullable Clash clash(Subnet subnet, @Nullable NetworkId self) {
-    for (Subnet route : foreignRoutes) {
-      if (route.overlaps(subnet)) {
-        return new Clash(subnet, route, null);
+    for (Map.Entry<Subnet, String> route : foreignRoutes.entrySet()) {
+      if (route.getKey().overlaps(subnet)) {
+        return new Clash(subnet, route.getKey(), null, route.getValue());
       }
     }
     Map.Entry<Ip, Taken> at = taken.floorEntry(subnet.first());

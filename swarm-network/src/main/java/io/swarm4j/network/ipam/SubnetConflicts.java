@@ -28,6 +28,7 @@ public final class SubnetConflicts {
       return List.of();
     }
     SubnetAllocator subnets = new SubnetAllocator(foreignRoutes);
+    subnets.avoidHosts(state.nodes());
     for (Network network : state.networks()) {
       if (!network.id().equals(self)) {
         allPools(network).forEach(pool -> subnets.take(pool.subnet(), network.id()));

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.testing.Feature;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,44 @@ class ForeignRoutesTest {
 
     assertThat(swarm.task(swarm.service(web), 1).state()).isEqualTo(state);
     assertThat(swarm.now(ingress).spec().pools().get(0).subnet()).hasToString(subnet);
+  }
+
+  private void report(Node node, String... subnets) {
+    List<Subnet> all = Stream.of(subnets).map(Subnet::parse).toList();
+    swarm.run(
+        tx -> tx.put(tx.node(node.id()).withDescription(node.description().withHostSubnets(all))));
+  }
+
+  private String subnetOfNext(String name) {
+    Network network = swarm.overlay(name);
+    swarm.service(spec(name, name));
+    return swarm.now(network).pools().get(0).subnet().toString();
+  }
+
+  @Test
+  void subnetsKeepClearOfWhatEachNodeReportsAsThatChanges() {
+    Node first = swarm.node("w1", "10.0.1.20");
+    Node second = swarm.node("w2", "192.0.2.2");
+    report(first, "10.0.0.0/24");
+    report(second, "10.0.2.128/25");
+    assertThat(subnetOfNext("a")).isEqualTo("10.0.3.0/24");
+
+    report(second, "10.0.4.0/24");
+    assertThat(subnetOfNext("b")).isEqualTo("10.0.2.0/24");
+    assertThat(subnetOfNext("c")).isEqualTo("10.0.5.0/24");
+  }
+
+  @Test
+  void aTaskThatANodesRouteKeepsWaitingNamesTheNodeAndStartsOnceTheRouteIsGone() {
+    Node node = swarm.node("w1", "192.0.2.1");
+    report(node, "10.0.0.0/8");
+    swarm.overlay("back");
+    Task waiting = swarm.task(swarm.service(spec("web", "back")), 1);
+    assertThat(waiting.status().err()).contains("node w1 has a route to 10.0.0.0/8");
+
+    report(node, "192.0.2.0/24");
+
+    assertThat(swarm.now(waiting).state()).isEqualTo(TaskState.PENDING);
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +44,7 @@ public final class NetworkStatePublisher {
   private final NodeId node;
   private final Consumer<Reachable> worker;
   private Set<NetworkId> networks = Set.of();
+  private List<Subnet> hostSubnets = List.of();
   private boolean encrypted;
   private boolean begun;
 
@@ -62,6 +65,7 @@ public final class NetworkStatePublisher {
       return;
     }
     networks = networks(view);
+    hostSubnets = Objects.requireNonNull(view.node(node)).description().hostSubnets();
     encrypted = isEncrypted(view);
     List<StoreObject> all = new ArrayList<>();
     all.add(NetworkStateProjection.cluster(view.cluster(), encrypted));
@@ -122,6 +126,10 @@ public final class NetworkStatePublisher {
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Task task) {
         own |= node.equals(task.nodeId());
+      } else if (change.after() instanceof Node self && self.id().equals(node)) {
+        if (!self.description().hostSubnets().equals(hostSubnets)) {
+          return true;
+        }
       } else if (change.before() instanceof Service before
           && change.after() instanceof Service after
           && concerns(before, commit.before()) != concerns(after, commit.after())) {
@@ -165,8 +173,12 @@ public final class NetworkStatePublisher {
     return known ? projection.of(Objects.requireNonNull(object)) : null;
   }
 
+  /** Also one that is in conflict with the worker's host, which the worker then reports. */
   private boolean concerns(Network network) {
-    return network.spec().ingress() || networks.contains(network.id());
+    return network.spec().ingress()
+        || networks.contains(network.id())
+        || Stream.concat(network.pools().stream(), network.spec().pools().stream())
+            .anyMatch(pool -> hostSubnets.stream().anyMatch(pool.subnet()::overlaps));
   }
 
   private boolean concerns(Task task, State state) {

@@ -10,6 +10,7 @@ import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -161,6 +162,18 @@ class NetworkStatePublisherTest {
 
   private List<String> known() {
     return worker.view().services().stream().map(Service::name).toList();
+  }
+
+  @Test
+  void aWorkerLearnsOfANetworkThatOverlapsItsHost() {
+    write(tx -> tx.put(back.withPools(List.of(IpPool.of("10.0.7.0/24")), 4097)));
+    assertThat(worker.view().network(back.id())).isNull();
+
+    List<Subnet> routes = List.of(Subnet.parse("10.0.0.0/16"));
+    write(tx -> tx.put(here.withDescription(here.description().withHostSubnets(routes))));
+
+    assertThat(worker.view().network(back.id())).isNotNull();
+    assertThat(worker.view().network(front.id())).isNull();
   }
 
   @Test
