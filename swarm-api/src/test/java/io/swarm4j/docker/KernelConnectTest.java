@@ -252,6 +252,30 @@ class KernelConnectTest extends OnKernelPlane {
     }
   }
 
+  /** As {@code docker compose run} starts one. */
+  @Test
+  void theFirstLookUpsOfAContainerThatIsConnectedBeforeItsStartSucceed() {
+    String program = "for name in hall-page desk-page db; do dig +short $name; done";
+    cli.run("create", "--name", "proxy", "--network", "local", BASE, "sh", "-c", program).ok();
+    ok("network connect desk proxy");
+    ok("network connect hall proxy");
+
+    for (int start = 0; start < 2; start++) {
+      assertThat(ok("start -a proxy")).contains("10.0.19.", "10.0.20.", "10.0.21.");
+    }
+  }
+
+  @Test
+  void theEnginesProxyReachesAContainerOnAnOverlayOfAHostWithADefaultRoute() {
+    page("run -d --name proxy --hostname front --network desk -p 5020:80");
+
+    for (String address : List.of("127.0.0.1", HOSTS.host(2).address())) {
+      String call = "curl -fs -m 2 http://" + address + ":5020/";
+      assertThat(HOSTS.host(2).shell(AWAIT.formatted(call))).isEqualTo("front");
+    }
+    assertThat(ask(HOSTS.host(2), 5020)).isEqualTo("front");
+  }
+
   @Test
   void aContainerStaysConnectedWhileItsNodeIsDrainedKilledAndStartedAgain() {
     page("run -d --name proxy --hostname front --network local");

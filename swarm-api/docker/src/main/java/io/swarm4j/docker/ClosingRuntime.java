@@ -9,18 +9,22 @@ import io.swarm4j.model.NodeDescription;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 
 /**
  * A runtime with something that ends after it.
  *
  * @param runtime the runtime
+ * @param completion adds to what the runtime says of its node
  * @param afterwards what ends when the runtime has ended
  */
-record ClosingRuntime(Runtime runtime, Runnable afterwards) implements Runtime {
+record ClosingRuntime(
+    Runtime runtime, UnaryOperator<NodeDescription> completion, Runnable afterwards)
+    implements Runtime {
 
   @Override
   public NodeDescription describe() {
-    return runtime.describe();
+    return completion.apply(runtime.describe());
   }
 
   @Override

@@ -234,8 +234,23 @@ public final class DockerRuntime implements Runtime {
     }
 
     @Override
+    public void networkEvent(Event event) {
+      KernelNetworking kernel = kernel();
+      Map<String, String> told = event.getActor() == null ? null : event.getActor().getAttributes();
+      String container = told == null ? null : told.get("container");
+      if (container != null) {
+        guests.values().stream()
+            .filter(each -> each.wasAddedTo(container))
+            .forEach(GuestContainer::expectStart);
+      } else if (kernel != null) {
+        work.execute(kernel::networksChanged);
+      }
+    }
+
+    @Override
     public void cameIntoReach() {
       description.refresh();
+      Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, looks, removalCalls).forEach(BackoffRetryQueue::tryNow);
       removals.tryNow();
       byId.values().forEach(DockerContainer::look);

@@ -8,12 +8,14 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,26 @@ final class EngineNetworks {
       }
     }
     return names;
+  }
+
+  /**
+   * The subnets of the networks that others have made, each with the network's name. For any
+   * thread.
+   */
+  Map<Subnet, String> foreignSubnets() {
+    Map<Subnet, String> found = new TreeMap<>(Comparator.comparing(Subnet::toString));
+    for (Network network : engine.calls().listNetworksCmd().exec()) {
+      Ipam ipam = network.getIpam();
+      if (!network.getName().startsWith(KernelDocker.NETWORK_PREFIX)
+          && ipam != null
+          && ipam.getConfig() != null) {
+        ipam.getConfig().stream()
+            .map(Ipam.Config::getSubnet)
+            .filter(subnet -> subnet != null && !subnet.isEmpty())
+            .forEach(subnet -> found.put(Subnet.parse(subnet), network.getName()));
+      }
+    }
+    return found;
   }
 
   /** Whether it is gone: it stays while the engine uses it, or does not answer. */

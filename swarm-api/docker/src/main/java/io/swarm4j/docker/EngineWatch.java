@@ -8,6 +8,8 @@ import io.swarm4j.time.Timer;
 import java.io.Closeable;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Condition;
@@ -46,6 +48,9 @@ final class EngineWatch implements AutoCloseable {
   interface Listener {
     /** Something happened to a container. */
     void event(Event event);
+
+    /** A network was made or removed, or got a container; told where all containers are watched. */
+    default void networkEvent(Event event) {}
 
     /**
      * The engine is in reach, for the first time or again: what happened meanwhile is not told.
@@ -122,11 +127,17 @@ final class EngineWatch implements AutoCloseable {
       return;
     }
     Instant since = loop.now().minus(OVERLAP);
+    List<EventType> types = new ArrayList<>(List.of(EventType.CONTAINER));
+    List<String> actions = new ArrayList<>(List.of("start", "die", "health_status", "destroy"));
+    if (labels.isEmpty()) {
+      types.add(EventType.NETWORK);
+      actions.addAll(List.of("create", "connect"));
+    }
     engine
         .streams()
         .eventsCmd()
-        .withEventTypeFilter(EventType.CONTAINER)
-        .withEventFilter("start", "die", "health_status", "destroy")
+        .withEventTypeFilter(types.toArray(EventType[]::new))
+        .withEventFilter(actions.toArray(String[]::new))
         .withLabelFilter(labels)
         .withSince(Long.toString(since.getEpochSecond()))
         .exec(new Events());
@@ -165,7 +176,11 @@ final class EngineWatch implements AutoCloseable {
     @Override
     public void onNext(Event event) {
       try {
-        listener.event(event);
+        if (event.getType() == EventType.NETWORK) {
+          listener.networkEvent(event);
+        } else if (!"create".equals(event.getAction())) {
+          listener.event(event);
+        }
       } catch (RuntimeException fault) {
         LOG.warn(
             "an event of the engine could not be followed: {} of {}",

@@ -1,10 +1,9 @@
 package io.swarm4j.docker;
 
-import java.util.TreeSet;
-import com.github.dockerjava.api.model.Ports;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.model.Ports;
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.Container.ProbeResult;
@@ -25,12 +24,15 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +50,14 @@ final class GuestContainer implements Container {
   /** How long its maker may take to make it. */
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
+  /** How long, and how often, the first process of a container that is about to start is sought. */
+  private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+
+  private static final Duration START_LOOK = Duration.ofMillis(5);
+
   private final TaskId task;
+  private final AtomicReference<@Nullable Instant> seekUntil = new AtomicReference<>();
+  private volatile boolean asksEngine;
   private final @Nullable TaskContext context;
   private final DockerRuntime runtime;
   private final CompletableFuture<Exit> exit = new CompletableFuture<>();
@@ -153,6 +162,32 @@ final class GuestContainer implements Container {
     }
   }
 
+  /**
+   * Its container may be about to start. A program that asks for a name at once would be answered
+   * by the engine alone, so the container's queries are led to the node before it runs.
+   */
+  void expectStart() {
+    String container = id;
+    Instant end = runtime.loop().now().plus(START_PATIENCE);
+    if (container != null && seekUntil.getAndSet(end) == null) {
+      runtime.work().execute(() -> seek(new StartingContainer(container)));
+    }
+  }
+
+  private void seek(StartingContainer container) {
+    KernelNetworking kernel = runtime.kernel();
+    Instant end = seekUntil.get();
+    if (kernel == null
+        || end == null
+        || exit.isDone()
+        || runtime.loop().now().isAfter(end)
+        || container.processes().stream().anyMatch(pid -> kernel.starting(task, pid, asksEngine))) {
+      seekUntil.set(null);
+    } else {
+      runtime.loop().schedule(START_LOOK, () -> runtime.work().execute(() -> seek(container)));
+    }
+  }
+
   /** Lets it reach services by their addresses if it runs, and ends with it if it is gone. */
   void look() {
     look(false);
@@ -200,7 +235,12 @@ final class GuestContainer implements Container {
     } else if (own.isEmpty() || exit.isDone()) {
       end("its container has left the network");
     } else {
-      return kernel.joined(task, pid, own, serverOfNode(found));
+      Ip server = serverOfNode(found);
+      asksEngine = server == null;
+      if (pid == 0 && "created".equals(found.getState().getStatus())) {
+        expectStart(); // newer engines tell of a start only just before its program runs
+      }
+      return kernel.joined(task, pid, own, server);
     }
     return CompletableFuture.completedFuture(null);
   }

@@ -106,7 +106,7 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     KernelPlaneSession begun =
         new KernelPlaneSession(containers, address, namespace, enter, options, time);
     session = begun;
-    return new ClosingRuntime(begun.runtime(), begun::leave);
+    return new ClosingRuntime(begun.runtime(), begun::describe, begun::leave);
   }
 
   /**

@@ -1,22 +1,22 @@
 package io.swarm4j.docker;
 
-import io.swarm4j.model.Subnet;
-import java.net.SocketException;
-import java.net.NetworkInterface;
-import java.net.InterfaceAddress;
-import java.net.Inet4Address;
-import java.net.InetAddress;
 import com.github.dockerjava.api.exception.DockerException;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
+import java.net.Inet4Address;
+import java.net.InetAddress;
+import java.net.InterfaceAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,16 +31,21 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings containers onto the overlays of a {@link KernelNode}: one bridge network of the engine for
  * each, on the bridge that the data plane has made, as long as a task is on it.
  */
 final class KernelNetworking implements ContainerNetworking {
+  private static final Logger LOG = LoggerFactory.getLogger(KernelNetworking.class);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final EngineNetworks networks;
   private final CompletableFuture<KernelNode> node;
+  private final HostSubnets host;
+  private final Object survey = new Object();
   private final Map<TaskId, Set<String>> used = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
 
@@ -49,7 +54,8 @@ final class KernelNetworking implements ContainerNetworking {
    *
    * @param engine the connection of the runtime whose containers come onto them
    */
-  KernelNetworking(EngineConnection engine, CompletableFuture<KernelNode> node) {
+  KernelNetworking(EngineConnection engine, CompletableFuture<KernelNode> node, HostSubnets host) {
+    this.host = host;
     this.networks = new EngineNetworks(engine);
     this.node = node;
   }
@@ -153,6 +159,23 @@ final class KernelNetworking implements ContainerNetworking {
             present -> present.joined(task, NetworkNamespace.ofProcess(pid), server));
   }
 
+  /** The engine has other networks, and with them other rules in the firewall. Blocks. */
+  void networksChanged() {
+    node.thenAccept(KernelNode::restoreBridges);
+    synchronized (survey) { // lest an older answer replaces a newer one
+      try {
+        host.engineNetworks(networks.foreignSubnets());
+      } catch (RuntimeException unknown) {
+        LOG.debug("the engine's networks are listed again when it is back", unknown);
+      }
+    }
+  }
+
+  /** See {@link KernelNode#starting}. Blocks. */
+  boolean starting(TaskId task, long pid, boolean asksEngine) {
+    return node.isDone() && node.join().starting(task, NetworkNamespace.ofProcess(pid), asksEngine);
+  }
+
   /** See {@link KernelNode#proxied}. */
   void proxied(TaskId task, Set<Integer> ports) {
     node.thenAccept(present -> present.proxied(task, ports));
@@ -169,7 +192,8 @@ final class KernelNetworking implements ContainerNetworking {
         .filter(own -> own.getAddress() instanceof Inet4Address)
         .filter(
             own ->
-                new Subnet(Ip.parse(own.getAddress().getHostAddress()), own.getNetworkPrefixLength())
+                new Subnet(
+                        Ip.parse(own.getAddress().getHostAddress()), own.getNetworkPrefixLength())
                     .contains(container))
         .map(InterfaceAddress::getAddress)
         .findFirst()

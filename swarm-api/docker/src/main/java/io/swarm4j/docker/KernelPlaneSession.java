@@ -7,10 +7,13 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.dataplane.kernel.KernelException;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.MissingInterface;
@@ -44,11 +47,14 @@ import org.slf4j.LoggerFactory;
 final class KernelPlaneSession {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
   private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
+  private static final Duration ROUTES_CHECK = Duration.ofSeconds(2);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
   private final String address;
   private final Runnable enter;
   private final Loop loop;
+  private final Loop survey;
+  private final HostSubnets hostSubnets = new HostSubnets();
   private final KernelPlane plane;
   private final DockerRuntime runtime;
   private final AddressHolders holders = new AddressHolders();
@@ -69,12 +75,38 @@ final class KernelPlaneSession {
     String name = "swarm-" + options.name();
     loop = time.newLoop(name + "-network");
     plane =
-        KernelPlane.builder(address, time.newLoop(name + "-kernel")).namespace(namespace).build();
-    runtime = containers.networkingBy(connection -> new KernelNetworking(connection, node)).build();
+        KernelPlane.builder(address, time.newLoop(name + "-kernel"))
+            .namespace(namespace)
+            .reservePorts(enter)
+            .build();
+    runtime =
+        containers
+            .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets))
+            .build();
+    survey = time.newLoop(name + "-routes");
+    watchRoutes(namespace);
   }
 
   DockerRuntime runtime() {
     return runtime;
+  }
+
+  /** Adds to what the runtime says of the node. */
+  NodeDescription describe(NodeDescription description) {
+    return hostSubnets.complete(description);
+  }
+
+  /** Blocks. Looks less often at a router with very many routes. */
+  private void watchRoutes(NetworkNamespace namespace) {
+    Duration pause = ROUTES_CHECK;
+    try {
+      List<Subnet> routes = KernelPlane.hostRoutes(namespace);
+      hostSubnets.routes(routes);
+      pause = pause.plusMillis(routes.size());
+    } catch (KernelException unreadable) {
+      LOG.debug("the routes of the host are read again", unreadable);
+    }
+    survey.schedule(pause, () -> watchRoutes(namespace));
   }
 
   /** Removes all that was made, once the runtime has ended. */
@@ -94,11 +126,13 @@ final class KernelPlaneSession {
   private void unfollow() {
     Closeables.quietly(watch);
     Closeables.quietly(names);
+    survey.close();
     loop.close();
   }
 
   void begin(NodeId id, Supplier<View> states, ChangeFeed feed) {
     problems = () -> problems(id, states.get());
+    hostSubnets.follow(states);
     View start = states.get();
     KernelNode made =
         new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));

@@ -14,6 +14,7 @@ import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** What overlays carry, and what they keep apart. */
@@ -80,7 +82,9 @@ class KernelNetworksTest extends OnKernelPlane {
     run(placed("heir", "w1", "narrow").withEndpoint(byName));
 
     assertThat(running("heir").get(0).attachments().get(0).address()).isEqualTo(address);
-    String ask = "curl -sS -m 5 --retry 5 --retry-connrefused http://" + address + "/";
+    String bridge = "s4jb" + swarm.networks().get("narrow").vni();
+    String ask =
+        "curl -sS -m 5 --retry 5 --retry-connrefused --interface " + bridge + " " + address;
     assertThat(HOSTS.host(0).shell(ask)).isEqualTo("heir-1");
     remove("heir");
     remove("anchor");
@@ -151,6 +155,39 @@ class KernelNetworksTest extends OnKernelPlane {
       remove("leftist");
       remove("rightist");
     }
+  }
+
+  @Test
+  void aNodeReportsTheRoutesAndEngineNetworksThatItGainsAndTheirConflicts() {
+    Host host = HOSTS.host(2);
+    host.shell("ip route add 10.0.9.128/25 dev eth0");
+    host.docker(
+        "network",
+        "create",
+        "-d",
+        "macvlan",
+        "-o",
+        "parent=eth0",
+        "--subnet",
+        "10.0.77.0/24",
+        "legacy");
+    try {
+      Subnet legacy = Subnet.parse("10.0.77.0/24");
+      awaitNode(
+          node -> node.description().hostSubnets().contains(legacy) && !node.trouble().isEmpty());
+
+      assertThat(swarm.nodes().get("w2").trouble())
+          .contains("10.0.9.0/24 of network backend overlaps 10.0.9.128/25");
+      refused(network("clash").pools(List.of(IpPool.of("10.0.77.0/25"))), "on node w2");
+    } finally {
+      host.shell("ip route del 10.0.9.128/25");
+      host.docker("network", "rm", "legacy");
+    }
+    awaitNode(node -> node.trouble().isEmpty());
+  }
+
+  private static void awaitNode(Predicate<Node> wanted) {
+    assertThat(swarm.await(view -> wanted.test(swarm.nodes().get("w2")), LONG)).isTrue();
   }
 
   @Test

@@ -146,6 +146,26 @@ class KernelPortsTest extends OnKernelPlane {
   }
 
   @Test
+  void aPlainContainerIsRefusedThePortsOfAServiceUntilThatIsRemoved() {
+    PortSpec datagrams = new PortSpec("", Protocol.UDP, 90, 5016, PublishMode.INGRESS, List.of());
+    run(
+        placed("owner", "w1")
+            .withEndpoint(EndpointSpec.publish(PortSpec.host(5015, 80), datagrams)));
+    Host host = HOSTS.host(1);
+    get(host, 5015);
+
+    for (String port : List.of("5000:80", "127.0.0.1:5000:80", "5015:80", "5016:90/udp")) {
+      assertThatThrownBy(() -> host.docker("run", "--rm", "-p", port, "swarm4j/base", "true"))
+          .as(port)
+          .hasMessageContaining("address already in use");
+    }
+
+    remove("owner");
+    host.shell(AWAIT.formatted("! ss -Huan sport = 5016 | grep -q ."));
+    host.docker("run", "--rm", "-p", "5015:80", "-p", "5016:90/udp", "swarm4j/base", "true");
+  }
+
+  @Test
   void aPortIsOpenOnTheInterfaceThatItNamesAloneAndAMissingOneIsTold() {
     runPartly(
         web("bound").withEndpoint(EndpointSpec.publish(on("eth0", 5004), on("nowhere7", 5014))));

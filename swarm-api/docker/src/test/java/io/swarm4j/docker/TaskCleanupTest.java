@@ -154,7 +154,9 @@ class TaskCleanupTest {
 
     try (DockerRuntime runtime =
         on(host)
-            .networkingBy(engine -> new KernelNetworking(engine, new CompletableFuture<>()))
+            .networkingBy(
+                engine ->
+                    new KernelNetworking(engine, new CompletableFuture<>(), new HostSubnets()))
             .build()) {
       await(runtime.recover());
 

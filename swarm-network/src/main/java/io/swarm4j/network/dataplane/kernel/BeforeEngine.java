@@ -1,9 +1,9 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Ip;
-import io.swarm4j.network.dataplane.kernel.Links.Link;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
@@ -48,23 +48,22 @@ record BeforeEngine(Ip server, Ip container, EngineResolver resolver) implements
   }
 
   /**
-   * Lets the container's interface on the overlay route loopback addresses, as both ways need,
-   * without opening to neighbors what listens on these.
+   * Lets a container route loopback addresses, as both ways need, without opening to neighbors what
+   * listens on these. Its interfaces need not be there yet.
+   *
+   * @param further commands of nft that take effect in the same step
    */
-  void prepare(NamespaceTools inContainer) {
-    for (Link link : inContainer.links().all()) {
-      if (link.address().startsWith(container + "/")) {
-        inContainer.nft(
+  static void prepare(NamespaceTools inContainer, List<String> further) {
+    List<String> commands =
+        new ArrayList<>(
             List.of(
                 "add table " + GUARD,
-                "add set " + GUARD + " routing { type iface_index; }",
-                "add element " + GUARD + " routing { " + link.index() + " }",
                 "add chain " + GUARD + " guard { type filter hook prerouting priority -300; }",
                 "flush chain " + GUARD + " guard",
-                "add rule " + GUARD + " guard iif @routing ip daddr " + LOOPBACK + " drop",
-                "add rule " + GUARD + " guard iif @routing ip saddr " + LOOPBACK + " drop"));
-        inContainer.turnOn("ipv4/conf/" + link.name() + "/route_localnet");
-      }
-    }
+                "add rule " + GUARD + " guard iifname != \"lo\" ip daddr " + LOOPBACK + " drop",
+                "add rule " + GUARD + " guard iifname != \"lo\" ip saddr " + LOOPBACK + " drop"));
+    commands.addAll(further);
+    String script = "nft -f - && echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet";
+    inContainer.batch(commands, "sh", "-c", script);
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** The tasks of a node whose namespaces translate virtual addresses, and who waits for others. */
 final class ConnectedTasks {
@@ -17,14 +18,40 @@ final class ConnectedTasks {
 
   private final Loop loop;
   private final Map<TaskId, NetworkNamespace> connected = new ConcurrentHashMap<>();
+  private final Map<TaskId, NetworkNamespace> expected = new ConcurrentHashMap<>();
   private final Map<TaskId, CompletableFuture<Void>> awaited = new HashMap<>();
 
   ConnectedTasks(Loop loop) {
     this.loop = loop;
   }
 
-  /** Completes once a task is one of them, or after a few seconds. For any thread. */
+  /** A further task is about to come into the namespace of a container. For any thread. */
+  void expect(TaskId task, NetworkNamespace namespace) {
+    expected.put(task, namespace);
+    loop.schedule(PATIENCE, () -> expected.remove(task, namespace));
+  }
+
+  /**
+   * Completes once a task is one of them, with all that are expected in its container, or after a
+   * few seconds. For any thread.
+   */
   CompletableFuture<Void> await(TaskId task) {
+    return expected.isEmpty()
+        ? awaitOne(task)
+        : awaitOne(task).thenCompose(done -> awaitOthers(connected.get(task)));
+  }
+
+  private CompletableFuture<Void> awaitOthers(@Nullable NetworkNamespace container) {
+    return CompletableFuture.allOf(
+        expected.entrySet().stream()
+            .filter(
+                other ->
+                    container != null && other.getValue().identity().equals(container.identity()))
+            .map(other -> awaitOne(other.getKey()))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  private CompletableFuture<Void> awaitOne(TaskId task) {
     if (contains(task)) {
       return NOW;
     }
@@ -62,6 +89,7 @@ final class ConnectedTasks {
   }
 
   private void release(TaskId task) {
+    expected.remove(task);
     CompletableFuture<Void> waiting = awaited.remove(task);
     if (waiting != null) {
       waiting.complete(null);

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -49,6 +48,10 @@ public final class KernelNode {
   private final Loop loop;
   private final KernelPlanner intended;
   private final Map<TaskId, NetworkNamespace> namespaces = new TreeMap<>();
+
+  /** Where {@link #joined} was last called for; the task comes there unless it leaves before. */
+  private final Map<TaskId, NetworkNamespace> joining = new TreeMap<>();
+
   private final AppliedRevision applied = new AppliedRevision();
 
   /** Counts what has changed at the node itself, of which the swarm's state does not know. */
@@ -56,8 +59,8 @@ public final class KernelNode {
 
   private final ConnectedTasks connected;
   private final List<Ready> waiting = new ArrayList<>();
-  private View view;
-  private List<Overlay> overlays = List.of();
+  private volatile View view;
+  private volatile List<Overlay> overlays = List.of();
   private volatile Set<MissingInterface> missing = Set.of();
   private volatile Map<TaskId, Outlook> outlooks = Map.of();
   private long generation;
@@ -280,20 +283,47 @@ public final class KernelNode {
    * @return completes once it can reach services there by their virtual addresses
    */
   public CompletionStage<Void> started(TaskId task, NetworkNamespace namespace) {
-    CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          namespaces.put(task, namespace);
-          touch()
-              .thenRun(
-                  () -> {
-                    if (namespace.equals(namespaces.get(task))) {
-                      connected.add(task, namespace);
-                    }
-                    done.complete(null);
-                  });
-        });
-    return done;
+    return CompletableFuture.supplyAsync(() -> enter(task, namespace), loop)
+        .thenCompose(done -> done);
+  }
+
+  private CompletionStage<Void> enter(TaskId task, NetworkNamespace namespace) {
+    namespaces.put(task, namespace);
+    return touch()
+        .thenRun(
+            () -> {
+              if (namespace.equals(namespaces.get(task))) {
+                connected.add(task, namespace);
+              }
+            });
+  }
+
+  /**
+   * Comes before {@link #joined} while the container starts: its program's first queries then wait
+   * for that. Blocks.
+   *
+   * @param asksEngine whether the container has no name server of this node
+   * @return false if the namespace is not yet the container's, or has gone
+   */
+  public boolean starting(TaskId task, NetworkNamespace namespace, boolean asksEngine) {
+    Task known = view.task(task);
+    Overlay overlay =
+        known == null || known.attachments().isEmpty()
+            ? null
+            : overlay(known.attachments().get(0).network());
+    if (overlay == null || !plane.isApart(namespace)) {
+      return false;
+    }
+    connected.expect(task, namespace);
+    try {
+      if (asksEngine) {
+        plane.leadNames(namespace, overlay.address());
+      }
+      return true;
+    } catch (KernelException gone) {
+      log.debug("the first queries of task={} do not reach the node yet", task, gone);
+      return false;
+    }
   }
 
   /**
@@ -314,15 +344,16 @@ public final class KernelNode {
    */
   public CompletionStage<Void> joined(
       TaskId task, NetworkNamespace namespace, @Nullable Ip server) {
-    CompletionStage<Optional<EngineResolver>> resolver = plane.resolverIn(namespace);
-    return started(task, namespace)
-        .thenCompose(done -> resolver)
+    loop.execute(() -> joining.put(task, namespace));
+    return plane
+        .resolverIn(namespace)
         .thenComposeAsync(
             found -> {
-              if (namespace.equals(namespaces.get(task))) {
-                intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
+              if (!namespace.equals(joining.get(task))) {
+                return touch(); // it has left, or has started again
               }
-              return touch();
+              intended.know(task, found.map(each -> new Latecomer(server, each)).orElse(null));
+              return enter(task, namespace);
             },
             loop);
   }
@@ -362,6 +393,7 @@ public final class KernelNode {
 
   private CompletionStage<Void> leave(TaskId task) {
     NetworkNamespace namespace = namespaces.remove(task);
+    joining.remove(task);
     connected.remove(task);
     intended.know(task, null);
     intended.proxy(task, Set.of());

@@ -38,8 +38,10 @@ public final class KernelPlane implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
   private final Loop loop;
+  private final NetworkNamespace host;
   private final KernelState kernel;
   private final ForeignPorts foreign;
+  private final @Nullable PortReservations reservations;
   private @Nullable KernelConfig inForce;
   private boolean certain;
   private volatile String noEncryption = "it is not known yet";
@@ -48,8 +50,14 @@ public final class KernelPlane implements AutoCloseable {
 
   private KernelPlane(Builder builder) {
     loop = builder.loop;
+    host = builder.namespace;
     kernel = new KernelState(builder.namespace, builder.node, builder.port, builder.commands);
     foreign = new ForeignPorts(kernel::listeners);
+    Runnable enter = builder.enter;
+    reservations = enter == null ? null : new PortReservations(builder.node);
+    if (enter != null) {
+      loop.execute(enter);
+    }
     loop.execute(() -> noEncryption = kernel.noEncryption());
     loop.execute(() -> noIpv6 = kernel.noIpv6());
   }
@@ -91,7 +99,14 @@ public final class KernelPlane implements AutoCloseable {
     }
     inForce = config;
     certain = true;
+    reserve(config);
     return config.revision();
+  }
+
+  private void reserve(KernelConfig config) {
+    if (reservations != null) {
+      reservations.follow(config);
+    }
   }
 
   /**
@@ -196,6 +211,16 @@ public final class KernelPlane implements AutoCloseable {
         });
   }
 
+  /** See {@link TaskNamespaces#leadNames}. Blocks the caller, so as not to wait for the loop. */
+  void leadNames(NetworkNamespace container, Ip server) {
+    kernel.tasks().leadNames(container, server);
+  }
+
+  /** Whether a namespace is known to be another than the host's. Blocks. */
+  boolean isApart(NetworkNamespace namespace) {
+    return namespace.differsFrom(host);
+  }
+
   /** The name server of its engine in a container; empty if it has none. */
   CompletionStage<Optional<EngineResolver>> resolverIn(NetworkNamespace namespace) {
     return onLoop(() -> kernel.tasks().resolverIn(namespace));
@@ -224,6 +249,7 @@ public final class KernelPlane implements AutoCloseable {
                 .forEach(task -> kernel.tasks().vacate(task.namespace()));
           }
           kernel.remove();
+          reserve(KernelConfig.empty(0));
           inForce = null;
           certain = false;
           return null;
@@ -307,10 +333,9 @@ public final class KernelPlane implements AutoCloseable {
    * @throws KernelException if they cannot be read
    */
   public static List<Subnet> hostRoutes(NetworkNamespace host) {
-    CommandRunner commands = new ProcessCommands(PATIENCE);
-    String table = commands.run(host.command("cat", "/proc/net/route"), "");
-    String ipv6 =
-        commands.run(host.command("sh", "-c", "cat /proc/net/ipv6_route 2> /dev/null || true"), "");
+    NamespaceTools tools = new NamespaceTools(host, new ProcessCommands(PATIENCE));
+    String table = tools.procNet("route");
+    String ipv6 = tools.procNet("ipv6_route");
     List<Subnet> routes = new ArrayList<>(HostRoutes.parse(table, HostDevices::isOurs));
     routes.addAll(HostRoutes.parseIpv6(ipv6, HostDevices::isOurs));
     return routes;
@@ -332,6 +357,9 @@ public final class KernelPlane implements AutoCloseable {
       closed = true;
       loop.close();
       kernel.close(); // what was queued on the loop is not run any more
+      if (reservations != null) {
+        reservations.close();
+      }
     }
   }
 
@@ -345,6 +373,8 @@ public final class KernelPlane implements AutoCloseable {
     private NetworkNamespace namespace = NetworkNamespace.OWN;
     private int port = ClusterSpec.DEFAULT_DATA_PATH_PORT;
     private CommandRunner commands = new ProcessCommands(PATIENCE);
+
+    private @Nullable Runnable enter;
 
     private Builder(Ip node, Loop loop) {
       this.node = node;
@@ -369,6 +399,16 @@ public final class KernelPlane implements AutoCloseable {
           .that(port >= LOWEST_PORT && port <= HIGHEST_PORT, "dataPathPort", port, "1024 to 49151")
           .orThrow();
       this.port = port;
+      return this;
+    }
+
+    /**
+     * Has the plane bind its published ports, so that other programs are refused them.
+     *
+     * @param enter takes the thread of the plane's loop into the host's namespace
+     */
+    public Builder reservePorts(Runnable enter) {
+      this.enter = enter;
       return this;
     }
 

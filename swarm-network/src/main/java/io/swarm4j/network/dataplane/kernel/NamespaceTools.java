@@ -1,6 +1,10 @@
 package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +33,8 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     batch(changes, "bridge", "-batch", "-");
   }
 
-  private void batch(List<String> lines, String... program) {
+  /** Gives a program lines to read, if there are any. */
+  void batch(List<String> lines, String... program) {
     if (!lines.isEmpty()) {
       commands.run(namespace.command(program), String.join("\n", lines) + "\n");
     }
@@ -38,6 +43,19 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
   /** Sets a switch below {@code /proc/sys/net}, if the kernel has it. */
   void turnOn(String setting) {
     run("sh", "-c", "[ ! -e \"$0\" ] || echo 1 > \"$0\"", "/proc/sys/net/" + setting);
+  }
+
+  /** A file of {@code /proc/net}; empty if the kernel does not have it. */
+  String procNet(String name) {
+    Path file = Path.of("/proc/net", name);
+    if (!namespace.equals(NetworkNamespace.OWN)) {
+      return run("sh", "-c", "[ ! -e $0 ] || cat $0", file.toString());
+    }
+    try {
+      return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    } catch (IOException unreadable) {
+      throw new KernelException("cannot read " + file, unreadable);
+    }
   }
 
   /** What a program says. */

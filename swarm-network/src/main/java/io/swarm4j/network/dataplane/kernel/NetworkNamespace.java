@@ -48,6 +48,19 @@ public record NetworkNamespace(String path, String identity) {
         : !identity.equals("none") && identity.equals(identity(path));
   }
 
+  /** Whether both are there, and are not the same. */
+  boolean differsFrom(NetworkNamespace other) {
+    try {
+      return exists() && !Files.isSameFile(file(), other.file());
+    } catch (IOException gone) {
+      return false;
+    }
+  }
+
+  private Path file() {
+    return Path.of(path.isEmpty() ? "/proc/self/ns/net" : path);
+  }
+
   /** The command line that runs a program in this namespace. */
   List<String> command(String... program) {
     List<String> command = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
+import io.swarm4j.model.Ip;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.LocalTask;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.VirtualService;
@@ -58,14 +59,24 @@ final class TaskNamespaces {
       commands.addAll(createInTask(NatTable.ofTask(Family.V6, task.services())));
     }
     NameDetour detour = task.detour();
-    if (detour instanceof BeforeEngine beforeEngine) {
-      unlessGone(task.namespace(), () -> beforeEngine.prepare(in(task)));
+    if (detour instanceof BeforeEngine) {
+      unlessGone(task.namespace(), () -> BeforeEngine.prepare(in(task), List.of()));
     }
     if (detour != null) {
       commands.addAll(detour.create());
     }
     unlessGone(task.namespace(), () -> in(task).nft(commands));
     unlessGone(task.namespace(), () -> FlowTimeouts.inTask(in(task)));
+  }
+
+  /**
+   * Leads the queries of a container that is starting to the node's server, until its whole table
+   * takes the place of that. For any thread.
+   */
+  void leadNames(NetworkNamespace container, Ip server) {
+    List<String> commands = new ArrayList<>(List.of("add table " + Family.V4.table()));
+    commands.addAll(new Redirect(EngineResolver.ADDRESS, server).create());
+    BeforeEngine.prepare(new NamespaceTools(container, host.commands()), commands);
   }
 
   /** The name server of its engine in a container; empty if it has none. */

@@ -1,0 +1,113 @@
+package io.swarm4j.docker;
+
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec.IpPool;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.store.View;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The subnets that a node's host uses beside the swarm, its routes and the networks of its engine,
+ * and their conflicts with networks of the swarm. Thread-safe.
+ */
+final class HostSubnets {
+  private static final Logger LOG = LoggerFactory.getLogger(HostSubnets.class);
+
+  /** Wider routes stand in for a default route, as the two halves of a VPN do. */
+  private static final int WIDEST = 8;
+
+  /** A router may have a million routes. */
+  private static final int MOST = 256;
+
+  private static final List<Subnet> PRIVATE =
+      Stream.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
+          .map(Subnet::parse)
+          .toList();
+
+  private List<Subnet> routes = List.of();
+  private Map<Subnet, String> engineNetworks = Map.of();
+  private Supplier<View> states = () -> View.EMPTY;
+  private String conflicts = "";
+
+  synchronized void follow(Supplier<View> newest) {
+    states = newest;
+  }
+
+  /** The host has these routes now. */
+  void routes(List<Subnet> found) {
+    List<Subnet> kept =
+        found.stream()
+            .filter(route -> route.prefix() >= WIDEST)
+            .distinct()
+            .sorted(
+                Comparator.comparing((Subnet route) -> PRIVATE.stream().noneMatch(route::overlaps))
+                    .thenComparing(Subnet::prefix)
+                    .thenComparing(Subnet::address))
+            .limit(MOST)
+            .toList();
+    synchronized (this) {
+      routes = kept;
+    }
+  }
+
+  /** The engine has these subnets now, each with the name of its network. */
+  synchronized void engineNetworks(Map<Subnet, String> found) {
+    engineNetworks = found;
+  }
+
+  /** Adds the subnets and their conflicts to what the node says of itself. */
+  synchronized NodeDescription complete(NodeDescription description) {
+    List<Subnet> all =
+        Stream.concat(engineNetworks.keySet().stream(), routes.stream()).distinct().toList();
+    String found = String.join("; ", conflicts(all));
+    if (!found.isEmpty() && !found.equals(conflicts)) {
+      LOG.warn("{}", found);
+    }
+    conflicts = found;
+    return description
+        .withHostSubnets(all)
+        .withTrouble(
+            Stream.of(description.trouble(), found)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; ")));
+  }
+
+  private List<String> conflicts(List<Subnet> own) {
+    List<String> found = new ArrayList<>();
+    for (Network network : states.get().networks()) {
+      for (IpPool pool : network.pools().isEmpty() ? network.spec().pools() : network.pools()) {
+        own.stream()
+            .filter(pool.subnet()::overlaps)
+            .findFirst()
+            .ifPresent(subnet -> found.add(conflict(network, pool.subnet(), subnet)));
+      }
+    }
+    return found;
+  }
+
+  private String conflict(Network network, Subnet overlay, Subnet own) {
+    String name = engineNetworks.get(own);
+    String anew = "create network " + network.name() + " anew with another subnet";
+    return "subnet "
+        + overlay
+        + " of network "
+        + network.name()
+        + " overlaps "
+        + own
+        + (name == null
+            ? ", a route of this node's host, so its tasks do not reach the machines there: "
+            : " of this node's engine, so its tasks cannot start here: remove the engine's network "
+                + name
+                + ", or ")
+        + anew;
+  }
+}
