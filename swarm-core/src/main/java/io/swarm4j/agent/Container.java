@@ -63,7 +63,8 @@ public interface Container {
 
   /**
    * Hears, on any thread and not too often, how the preparation comes along, such as how much of
-   * the image is there. To be set before {@link #prepare}.
+   * the image is there; later, as {@link Reason.AwaitingHealth}, what is known of why a declared
+   * port stays closed. To be set before {@link #prepare}.
    */
   default void onProgress(Consumer<Reason> listener) {}
 

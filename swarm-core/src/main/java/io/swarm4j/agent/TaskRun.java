@@ -207,7 +207,18 @@ final class TaskRun {
     if (!gone && status.state() == TaskState.PREPARING) {
       status = status.because(reason, "");
       agent.changed(this);
+    } else if (reason instanceof Reason.AwaitingHealth why && awaitsPort()) {
+      status = redacted(status.because(status.reason(), why.detail()));
+      agent.changed(this);
     }
+  }
+
+  private boolean awaitsPort() {
+    return !gone
+        && !stopping
+        && ports != null
+        && ports.awaited() != null
+        && status.reason() instanceof Reason.AwaitingHealth;
   }
 
   private void lingers(String why) {
@@ -394,7 +405,8 @@ final class TaskRun {
     if (status.state() == TaskState.STARTING && !held) {
       become(TaskState.RUNNING, "started", "", closed);
     } else if (closed != null || status.reason() instanceof Reason.AwaitingHealth) {
-      status = status.because(closed, status.err());
+      boolean awaited = status.reason() instanceof Reason.AwaitingHealth;
+      status = status.because(closed, awaited ? "" : status.err());
       agent.changed(this);
     }
   }
@@ -508,7 +520,9 @@ final class TaskRun {
     }
     endHealth();
     withExitCode(exit.code());
-    if (exit.code() == 0) {
+    if (exit.code() == 0 && exit.reason() instanceof Reason.StartFailed) {
+      become(TaskState.FAILED, "started", exit.message(), exit.reason());
+    } else if (exit.code() == 0) {
       become(TaskState.COMPLETE, "finished", "", exit.reason());
     } else {
       String detail = exit.outOfMemory() ? "out of memory" : exit.message();

@@ -204,7 +204,9 @@ public final class Disclosure {
         || reason instanceof Reason.Quota) {
       return false;
     }
-    return status.state() == TaskState.FAILED || status.state() == TaskState.REJECTED;
+    return status.state() == TaskState.FAILED
+        || status.state() == TaskState.REJECTED
+        || (reason instanceof Reason.AwaitingHealth && !status.err().isEmpty());
   }
 
   /**
@@ -214,6 +216,9 @@ public final class Disclosure {
   public static TaskStatus summary(TaskStatus status) {
     if (!hasRuntimeText(status)) {
       return status;
+    }
+    if (status.reason() instanceof Reason.AwaitingHealth) {
+      return status.withErr("");
     }
     String causes =
         knownCauses(status.err()).stream()

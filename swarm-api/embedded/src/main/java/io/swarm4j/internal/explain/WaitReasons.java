@@ -4,6 +4,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -52,7 +53,8 @@ public final class WaitReasons {
               same -> obstacles.of(task));
       return text.isEmpty() ? error(task.status()) : VolumeStanding.withData(view, task, text);
     } else if (reason instanceof Reason.AwaitingHealth health) {
-      return health.detail();
+      String why = TaskErrors.forExplanation(view, task).err();
+      return health.detail() + (why.isEmpty() ? "" : ": " + why);
     }
     return error(task.status());
   }
