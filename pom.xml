@@ -36,6 +36,7 @@
     <module>swarm-api/embedded</module>
     <module>swarm-api/junit</module>
     <module>swarm-api/process</module>
+    <module>swarm-api/programs</module>
     <module>swarm-api/docker</module>
     <module>swarm-api/node</module>
     <module>swarm-api/engine</module>
@@ -58,6 +59,7 @@
     <asm.version>9.11.1</asm.version>
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <byte-buddy.version>1.18.3</byte-buddy.version>
     <docker-java.version>3.7.1</docker-java.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot4.version>4.0.10</spring-boot4.version>
@@ -179,6 +181,11 @@
       </dependency>
       <dependency>
         <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-programs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
         <artifactId>swarm-docker</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -240,6 +247,11 @@
       </dependency>
 
       <!-- run time -->
+      <dependency>
+        <groupId>net.bytebuddy</groupId>
+        <artifactId>byte-buddy</artifactId>
+        <version>${byte-buddy.version}</version>
+      </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>

@@ -35,6 +35,10 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-programs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-docker</artifactId>
     </dependency>
     <dependency>
@@ -173,6 +177,11 @@
             <dependency>
               <groupId>io.swarm4j</groupId>
               <artifactId>swarm-process</artifactId>
+              <version>${project.version}</version>
+            </dependency>
+            <dependency>
+              <groupId>io.swarm4j</groupId>
+              <artifactId>swarm-programs</artifactId>
               <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -71,6 +71,11 @@
       </dependency>
       <dependency>
         <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-programs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
         <artifactId>swarm-docker</artifactId>
         <version>${project.version}</version>
       </dependency>

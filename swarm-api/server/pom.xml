@@ -31,6 +31,10 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-programs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-micrometer</artifactId>
     </dependency>
     <dependency>

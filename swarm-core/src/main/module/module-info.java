@@ -17,7 +17,8 @@ module io.swarm4j.core {
   exports io.swarm4j.time;
   exports io.swarm4j.agent.internal to
       io.swarm4j,
-      io.swarm4j.process;
+      io.swarm4j.process,
+      io.swarm4j.programs;
   exports io.swarm4j.agent.protocol to
       io.swarm4j,
       io.swarm4j.node;

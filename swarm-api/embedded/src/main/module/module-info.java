@@ -23,7 +23,9 @@ module io.swarm4j {
       io.swarm4j.junit,
       io.swarm4j.node,
       io.swarm4j.process,
+      io.swarm4j.programs,
       io.swarm4j.server;
 
+  uses io.swarm4j.internal.ProgramImages.Provider;
   uses io.swarm4j.store.ReplicatedLogs;
 }

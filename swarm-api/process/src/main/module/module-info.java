@@ -4,4 +4,6 @@ module io.swarm4j.process {
   requires org.slf4j;
 
   exports io.swarm4j.process;
+  exports io.swarm4j.process.internal to
+      io.swarm4j.programs;
 }

@@ -9,6 +9,7 @@ import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.EngineOptionsBuilder;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
 import io.swarm4j.internal.api.DoctorApi;
@@ -420,6 +421,7 @@ public final class Swarm implements AutoCloseable {
     private int workers;
     private final List<NodeOptions> extraNodes = new ArrayList<>();
     private final JvmImages.Builder images = JvmImages.builder();
+    private final ProgramImages programs = new ProgramImages();
     private @Nullable RuntimeFactory runtime;
     private final Map<String, RuntimeFactory> runtimeOf = new LinkedHashMap<>();
     private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
@@ -470,6 +472,12 @@ public final class Swarm implements AutoCloseable {
     /** Registers Java code under an image name, with ports, health check and commands. */
     public Builder image(String image, JvmImage code, Consumer<JvmImages.ImageBuilder> more) {
       images.image(image, code, more);
+      return this;
+    }
+
+    /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
+    public Builder image(String image, Program program) {
+      programs.add(image, program);
       return this;
     }
 
@@ -623,7 +631,7 @@ public final class Swarm implements AutoCloseable {
               .nodes(nodes)
               .images(images.build())
               .runtimeOf(runtimeOf)
-              .addedRuntimes(addedRuntimes)
+              .addedRuntimes(programs.addedTo(addedRuntimes, images.build(), dataDirectory))
               .cluster(cluster)
               .placement(placement)
               .network(network && time instanceof RealTime)

@@ -41,6 +41,12 @@ class ArchitectureTest {
         Rules.onlyMayUse(packages("docker"), "com.github.dockerjava.."),
         Rules.onlyMayUse(packages("raft"), "org.apache.ratis.."),
         Rules.onlyMayUse(packages("compose"), "org.snakeyaml.."),
+        Rules.onlyMayUse(packages("programs"), "net.bytebuddy.."),
+        Rules.packagesDoNotUse(
+            new String[] {Modules.JAVA_AGENT},
+            all(
+                Modules.CORE,
+                new String[] {"net.bytebuddy..", "org.slf4j..", "io.swarm4j.programs.internal"})),
         Rules.onlyMayUse(packages("spring"), "org.springframework.."),
         Rules.onlyMayUse(packages("micrometer", "server"), "io.micrometer.."),
         Rules.onlyMayUse(packages("node"), "io.grpc..", "org.bouncycastle.."),

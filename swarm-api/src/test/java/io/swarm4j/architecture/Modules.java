@@ -38,6 +38,7 @@ final class Modules {
                       "compose",
                       "docker",
                       "process",
+                      "programs",
                       "dashboard",
                       "jackson",
                       "junit",
@@ -45,6 +46,9 @@ final class Modules {
                       "spring",
                       "server")))
           .toArray(String[]::new);
+
+  /** Runs in the JVMs of programs, with nothing but the JDK. */
+  static final String JAVA_AGENT = "io.swarm4j.programs.internal.agent";
 
   /** The code that users get: all modules but the examples, without tests and test support. */
   static final JavaClasses PRODUCTION = production();
@@ -65,7 +69,7 @@ final class Modules {
         location ->
             !location.contains("/test-classes/")
                 && !location.contains("-tests.jar")
-                && !location.contains("/network/shaded/"); // a library under another name
+                && !location.contains("/shaded/"); // libraries under other names
     return new ClassFileImporter().withImportOption(own).importPackages("io.swarm4j");
   }
 }

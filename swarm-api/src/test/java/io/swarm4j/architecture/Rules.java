@@ -85,7 +85,7 @@ final class Rules {
   static ArchRule timeThreadsAndChanceComeFromOnePackage() {
     return classes()
         .that()
-        .resideOutsideOfPackages("io.swarm4j.time..", "io.swarm4j.server..")
+        .resideOutsideOfPackages("io.swarm4j.time..", "io.swarm4j.server..", Modules.JAVA_AGENT)
         .should(not(Forbidden.timeThreadsAndChance()))
         .because("the same code runs in production and in the simulator; io.swarm4j.time has them");
   }
@@ -93,7 +93,10 @@ final class Rules {
   static ArchRule theEngineIsAGuest() {
     return classes()
         .that()
-        .resideOutsideOfPackages("io.swarm4j.raft..", "io.swarm4j.server..") // the latter is a host
+        .resideOutsideOfPackages(
+            "io.swarm4j.raft..",
+            "io.swarm4j.server..",
+            Modules.JAVA_AGENT) // the last two are hosts
         .should(not(Forbidden.theHost()))
         .because("an embedded engine leaves the JVM's end and its handlers to the host");
   }

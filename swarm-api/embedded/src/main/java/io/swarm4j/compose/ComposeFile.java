@@ -1,5 +1,6 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.Program;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.text.internal.TextFile;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Reads compose files of version 3 as a stack of a swarm.
@@ -40,6 +42,22 @@ public final class ComposeFile {
    * @throws ComposeException if a file cannot be read or anything in it is refused
    */
   public static Stack read(List<Path> files, ComposeOptions options) {
+    return read(files, options, StackReader::read);
+  }
+
+  /**
+   * The programs that services name under {@code x-program}, by image, to be given to a builder:
+   * {@code ComposeFile.programs(files, options).forEach(builder::image)}. A deployment ignores that
+   * key, so the file of another author starts no program unless you call this.
+   *
+   * @throws ComposeException if a file cannot be read or a program in it is refused
+   */
+  public static Map<String, Program> programs(List<Path> files, ComposeOptions options) {
+    return read(files, options, ProgramReader::read);
+  }
+
+  private static <T> T read(
+      List<Path> files, ComposeOptions options, BiFunction<Yaml, Reading, T> content) {
     if (files.isEmpty()) {
       throw refuse("", "no compose file is given; name at least one");
     }
@@ -60,7 +78,7 @@ public final class ComposeFile {
         throw refuse(file.toString(), String.valueOf(invalid.getMessage()));
       }
     }
-    return parse(texts, options, new Files(options.directory().orElse(parent)), true);
+    return parse(texts, options, new Files(options.directory().orElse(parent)), true, content);
   }
 
   /**
@@ -75,11 +93,16 @@ public final class ComposeFile {
       throw refuse(name, "the compose file is larger than " + Limits.FILE_BYTES + " bytes");
     }
     Files files = new Files(options.directory().orElse(Path.of("")));
-    return parse(Map.of(name, text), options, files, options.directory().isPresent());
+    return parse(
+        Map.of(name, text), options, files, options.directory().isPresent(), StackReader::read);
   }
 
-  private static Stack parse(
-      Map<String, String> texts, ComposeOptions options, Files files, boolean dotEnv) {
+  private static <T> T parse(
+      Map<String, String> texts,
+      ComposeOptions options,
+      Files files,
+      boolean dotEnv,
+      BiFunction<Yaml, Reading, T> content) {
     List<Warning> warnings = new ArrayList<>();
     Map<String, String> variables = dotEnv ? dotEnv(files, options, warnings) : Map.of();
     Reading reading = new Reading(options, files, variables, List.copyOf(texts.keySet()));
@@ -93,7 +116,7 @@ public final class ComposeFile {
         root = next; // whatever is no mapping is refused for that
       }
     }
-    return StackReader.read(Objects.requireNonNull(root), reading);
+    return content.apply(Objects.requireNonNull(root), reading);
   }
 
   private static Map<String, String> dotEnv(

@@ -27,6 +27,7 @@ public final class ArtifactVersions {
           "swarm-node",
           "swarm-docker",
           "swarm-process",
+          "swarm-programs",
           "swarm-engine",
           "swarm-jackson",
           "swarm-micrometer",

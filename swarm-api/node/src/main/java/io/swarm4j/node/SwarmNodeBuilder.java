@@ -1,10 +1,12 @@
 package io.swarm4j.node;
 
+import io.swarm4j.Program;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.ArtifactVersions;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
@@ -55,6 +57,7 @@ public final class SwarmNodeBuilder {
   private @Nullable String advertise;
   private @Nullable String dataAddress;
   private JvmImages images = JvmImages.NONE;
+  private final ProgramImages programs = new ProgramImages();
   private @Nullable RuntimeFactory runtime;
   private final List<RuntimeFactory> addedRuntimes = new ArrayList<>();
   private Map<String, String> engineLabels = Map.of();
@@ -186,6 +189,12 @@ public final class SwarmNodeBuilder {
   /** One more runtime; see {@link io.swarm4j.Swarm.Builder#addRuntime}. */
   public SwarmNodeBuilder addRuntime(RuntimeFactory factory) {
     addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
+    return this;
+  }
+
+  /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
+  public SwarmNodeBuilder image(String image, Program program) {
+    programs.add(image, program);
     return this;
   }
 
@@ -373,7 +382,8 @@ public final class SwarmNodeBuilder {
     String name = hostname != null ? hostname : defaultName(listening);
     RuntimeFactory factory =
         NodeRuntimes.of(
-            runtime != null ? runtime : NodeRuntimes.inJvm(images, "swarm-"), addedRuntimes);
+            runtime != null ? runtime : NodeRuntimes.inJvm(images, "swarm-"),
+            programs.addedTo(addedRuntimes, images, directory));
     return new NodeSettings(
         directory,
         name,

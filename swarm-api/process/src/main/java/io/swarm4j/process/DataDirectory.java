@@ -120,6 +120,11 @@ final class DataDirectory implements AutoCloseable {
     return identity;
   }
 
+  /** Where the secrets and configs of all tasks stand. */
+  Path memory() {
+    return memory;
+  }
+
   /** The folders of a task. */
   TaskFolder task(TaskId task) {
     return new TaskFolder(

@@ -7,6 +7,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,11 +26,16 @@ final class KnownPorts {
   private static final int HIGHEST = 65_535;
 
   private final TaskContext context;
+  private final boolean named;
   private final Set<Integer> own = new LinkedHashSet<>();
   private final @Nullable PortMap shared;
 
-  KnownPorts(TaskContext context, ProcessImages.Entry image) {
+  /**
+   * @param named whether names are translated also where each task has an address of its own
+   */
+  KnownPorts(TaskContext context, ProcessImages.Entry image, boolean named) {
     this.context = context;
+    this.named = named && !context.task().attachments().isEmpty();
     this.shared = TaskAddresses.sharedBy(context);
     context.service().endpoint().ports().stream().map(PortSpec::target).forEach(own::add);
     own.addAll(context.service().task().container().exposedPorts());
@@ -40,27 +46,35 @@ final class KnownPorts {
    * Where the task shall listen, for programs that take that from a variable.
    *
    * @param given what the variable says already; null for nothing
+   * @param mapped whether the program maps its ports by itself
    * @return null if no port is known of the task
    */
-  @Nullable String toListenOn(@Nullable String given) {
+  @Nullable String toListenOn(@Nullable String given, boolean mapped) {
     for (int port : own) {
       if (given == null || given.equals("" + port)) {
-        return "" + onMachine(assigned(), port);
+        return "" + (mapped ? port : onMachine(assigned(), port));
       }
     }
     return given;
   }
 
+  /** Where a program that maps its ports by itself listens, or will, for one of them. */
+  InetSocketAddress mapped(int port) {
+    return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
+  }
+
   /** The same text with each {@code host:port} as it is reached from here. */
   String translate(String text) {
-    return shared == null ? text : HOST_AND_PORT.matcher(text).replaceAll(this::reached);
+    return shared == null && !named ? text : HOST_AND_PORT.matcher(text).replaceAll(this::reached);
   }
 
   private String reached(MatchResult found) {
     int port = Integer.parseInt(found.group(2));
     List<Ip> addresses = port < 1 || port > HIGHEST ? List.of() : addresses(found.group(1), port);
-    return Matcher.quoteReplacement(
-        addresses.size() == 1 ? "127.0.0.1:" + onMachine(addresses, port) : found.group());
+    if (addresses.size() != 1) {
+      return Matcher.quoteReplacement(found.group());
+    }
+    return (shared == null ? addresses.get(0) : "127.0.0.1") + ":" + onMachine(addresses, port);
   }
 
   private List<Ip> addresses(String host, int port) {

@@ -9,8 +9,10 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Reason;
 import io.swarm4j.process.ProcFs.MarkedProcess;
+import io.swarm4j.process.internal.TaskExtension;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +34,7 @@ final class Launch {
   private final TaskFolder folder;
   private final Optional<TaskCgroup> cgroup;
   private final FreshStart freshStart;
+  private final TaskExtension extension;
   private final KnownPorts ports;
   private final Map<String, String> env;
 
@@ -41,13 +44,15 @@ final class Launch {
       TaskFolder folder,
       Optional<TaskCgroup> cgroup,
       FreshStart freshStart,
-      String mark) {
+      String mark,
+      TaskExtension extension) {
     this.context = context;
     this.image = image;
     this.folder = folder;
     this.cgroup = cgroup;
     this.freshStart = freshStart;
-    this.ports = new KnownPorts(context, image);
+    this.ports = new KnownPorts(context, image, extension != TaskExtension.NONE);
+    this.extension = extension;
     this.env = environment(mark);
   }
 
@@ -60,10 +65,10 @@ final class Launch {
     all.put("PATH", Executables.PATH);
     all.put("HOME", workingDir().toString());
     all.put("HOSTNAME", context.hostname());
-    image.env().forEach((name, value) -> all.put(name, mapped(value)));
+    all.putAll(image.env());
     all.keySet().removeAll(spec().hiddenEnv());
-    context.env().forEach((name, value) -> all.put(name, mapped(value)));
-    String port = ports.toListenOn(all.get("PORT"));
+    all.putAll(context.env());
+    String port = ports.toListenOn(all.get("PORT"), extension.hasOwnNetwork());
     if (port != null) {
       all.put("PORT", port);
     }
@@ -79,11 +84,28 @@ final class Launch {
     all.put("SWARM_CONFIGS_DIR", folder.configs().toString());
     all.put("SWARM_VOLUMES_DIR", folder.volumes().toString());
     all.put(MarkedProcess.VARIABLE, mark);
+    Map<String, String> plain = Map.copyOf(all);
+    all.replaceAll(
+        (name, value) ->
+            value.equals(context.env().getOrDefault(name, image.env().get(name)))
+                ? mapped(value, plain, !extension.hasOwnNetwork())
+                : value);
     return all;
   }
 
+  /** A text of a command beside the task. */
   private String mapped(String text) {
-    return ports.translate(text.replace(FileTarget.SECRETS, folder.secrets() + "/"));
+    return mapped(text, env, true);
+  }
+
+  private String mapped(String text, Map<String, String> variables, boolean withPorts) {
+    String local = text.replace(FileTarget.SECRETS, folder.secrets() + "/");
+    return extension.expand(withPorts ? ports.translate(local) : local, variables);
+  }
+
+  /** Where the task listens on this machine when it listens on a port. */
+  InetSocketAddress own(int port) {
+    return extension.hasOwnNetwork() ? ports.mapped(port) : TaskAddresses.own(context, port);
   }
 
   /** The task has ended, and with it whatever listened. */
@@ -120,7 +142,7 @@ final class Launch {
     if (words.isEmpty()) {
       throw failed("image " + spec().image() + " takes its command from the service: give one");
     }
-    return words.stream().map(this::mapped).toList();
+    return words.stream().map(word -> mapped(word, env, !extension.hasOwnNetwork())).toList();
   }
 
   /**
@@ -129,8 +151,9 @@ final class Launch {
    * @throws TaskFailure if it cannot be started, with the command in its text
    */
   Process start() {
-    List<String> command = command();
-    NativeEncoding.OF_THIS_JVM.requireEncodable(command, env);
+    Map<String, String> variables = new LinkedHashMap<>(env);
+    List<String> command = extension.command(command(), variables);
+    NativeEncoding.OF_THIS_JVM.requireEncodable(command, variables);
     Path dir = workingDir();
     if (!Files.isDirectory(dir) && dir.startsWith(folder.work())) {
       createDirectory(dir);
@@ -142,7 +165,7 @@ final class Launch {
       throw failed("no such command: " + command.get(0) + " (PATH is " + env.get("PATH") + ")");
     }
     try {
-      ProcessBuilder builder = builder(command);
+      ProcessBuilder builder = builder(command, variables);
       return spec().openStdin()
           ? builder.start()
           : builder.redirectInput(NULL_DEVICE.toFile()).start();
@@ -173,7 +196,8 @@ final class Launch {
     if (find(words.get(0)).isEmpty()) {
       return Optional.empty();
     }
-    ProcessBuilder builder = builder(terminal == null ? words : terminal.wrap(words, spec.size()));
+    ProcessBuilder builder =
+        builder(terminal == null ? words : terminal.wrap(words, spec.size()), env);
     if (terminal != null) {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
@@ -184,10 +208,10 @@ final class Launch {
     return Optional.of(builder);
   }
 
-  private ProcessBuilder builder(List<String> command) {
+  private ProcessBuilder builder(List<String> command, Map<String, String> variables) {
     ProcessBuilder builder = new ProcessBuilder(wrapped(command)).directory(workingDir().toFile());
     builder.environment().clear();
-    env.forEach((name, value) -> set(builder, name, value));
+    variables.forEach((name, value) -> set(builder, name, value));
     return builder;
   }
 

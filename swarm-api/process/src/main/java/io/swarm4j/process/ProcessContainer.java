@@ -23,6 +23,7 @@ import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
 import java.io.InputStream;
@@ -61,6 +62,8 @@ final class ProcessContainer extends SteppedContainer {
   private volatile @Nullable TaskCgroup cgroup;
   private volatile @Nullable Launch launch;
   private volatile @Nullable Process process;
+  private volatile TaskExtension extension = TaskExtension.NONE;
+  private volatile Consumer<Reason> progress = reason -> {};
 
   ProcessContainer(
       TaskContext context,
@@ -98,6 +101,8 @@ final class ProcessContainer extends SteppedContainer {
     return work.call(
         () -> {
           folder.create(context.files(), spec().mounts());
+          extension = runtime.extend(context, folder);
+          extension.onProgress(progress);
           return null;
         });
   }
@@ -122,18 +127,19 @@ final class ProcessContainer extends SteppedContainer {
     Optional<TaskCgroup> group =
         runtime.limits(task().toString(), context.service().task().resources());
     cgroup = group.orElse(null);
-    Launch plan = new Launch(context, found, folder, group, runtime.freshStart(), mark);
+    Launch plan = new Launch(context, found, folder, group, runtime.freshStart(), mark, extension);
     launch = plan;
     List<Path> groups = group.map(TaskCgroup::folders).orElse(List.of());
     new TaskRecord(0, "", mark, groups).write(folder.disk());
     Process started = plan.start();
     process = started;
+    extension.started(started);
     new TaskRecord(started.pid(), ProcFs.start(started.pid()).orElse(""), mark, groups)
         .write(folder.disk());
     CompletableFuture<Void> output =
         CompletableFuture.allOf(
-            pump(started.getInputStream(), log.writer(Stream.STDOUT)),
-            pump(started.getErrorStream(), log.writer(Stream.STDERR)));
+            pump(started.getInputStream(), extension.output(log.writer(Stream.STDOUT))),
+            pump(started.getErrorStream(), extension.output(log.writer(Stream.STDERR))));
     started.onExit().thenAccept(done -> work.execute(() -> ended(done, output)));
     TreeSet<Integer> ports = new TreeSet<>(found.ports());
     ports.addAll(spec().exposedPorts());
@@ -159,12 +165,15 @@ final class ProcessContainer extends SteppedContainer {
       List<Long> members = group.pids();
       runtime.tree().killAll(other -> members.contains(other.pid()));
     }
+    extension.close();
     Objects.requireNonNull(launch).ended();
     awaitOutput(output);
     boolean outOfMemory = group != null && group.ranOutOfMemory();
     forgetFiles();
     log.end();
-    hasEnded(new Exit(leader.exitValue(), outOfMemory, outOfMemory ? "out of memory" : ""));
+    hasEnded(
+        extension.explain(
+            new Exit(leader.exitValue(), outOfMemory, outOfMemory ? "out of memory" : "")));
   }
 
   private void awaitOutput(CompletableFuture<Void> output) {
@@ -210,6 +219,7 @@ final class ProcessContainer extends SteppedContainer {
   protected CompletionStage<Void> doRemove() {
     return work.call(
         () -> {
+          extension.close();
           log.close();
           TaskCgroup group = cgroup;
           if (group != null) {
@@ -226,11 +236,29 @@ final class ProcessContainer extends SteppedContainer {
     return work.callWithin(
         timeout,
         () -> {
-          InetSocketAddress own = TaskAddresses.own(context, port);
-          return ListeningSockets.include(own)
-              .orElseGet(() -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout).healthy());
+          Launch plan = launch;
+          if (plan == null) {
+            return false;
+          }
+          InetSocketAddress own = plan.own(port);
+          return extension.listensOn(port, own, () -> accepts(own, timeout));
         },
         () -> false);
+  }
+
+  private static boolean accepts(InetSocketAddress place, Duration timeout) {
+    return ListeningSockets.include(place)
+        .orElseGet(() -> NetProbe.tcp(place.getAddress(), place.getPort(), timeout).healthy());
+  }
+
+  @Override
+  public void onPort(Consumer<Integer> listener) {
+    extension.onPort(listener);
+  }
+
+  @Override
+  public void onProgress(Consumer<Reason> listener) {
+    progress = listener;
   }
 
   @Override
@@ -263,10 +291,10 @@ final class ProcessContainer extends SteppedContainer {
 
   private Callable<ProbeResult> probing(Launch plan, Probe probe, Duration timeout) {
     if (probe instanceof Probe.Http http) {
-      InetSocketAddress own = TaskAddresses.own(context, http.port());
+      InetSocketAddress own = plan.own(http.port());
       return () -> NetProbe.http(own.getAddress(), own.getPort(), http.path(), timeout);
     } else if (probe instanceof Probe.Tcp tcp) {
-      InetSocketAddress own = TaskAddresses.own(context, tcp.port());
+      InetSocketAddress own = plan.own(tcp.port());
       return () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
     } else if (probe instanceof Probe.Exec exec) {
       return () -> beside(plan).probe(exec.command());

@@ -42,6 +42,12 @@ public final class ProcessImages {
     return List.copyOf(entries.keySet());
   }
 
+  ProcessImages withoutDirect() {
+    Map<String, Entry> named = new TreeMap<>(entries);
+    named.remove(ImageNames.normalized(DIRECT));
+    return new ProcessImages(named);
+  }
+
   @Nullable Entry find(String reference) {
     return entries.get(ImageNames.normalized(reference));
   }

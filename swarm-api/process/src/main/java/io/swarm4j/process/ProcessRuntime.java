@@ -16,6 +16,8 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.ResourceRequirements;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.process.internal.ProcessExtension;
+import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.io.IOException;
@@ -59,6 +61,7 @@ public final class ProcessRuntime implements Runtime {
   private final int logFiles;
   private final DataDirectory data;
   private final Cgroups cgroups;
+  private final @Nullable ProcessExtension extension;
   private final NodeDescription description;
   private final FreshStart freshStart = new FreshStart();
   private final ProcessTree tree = new ProcessTree();
@@ -71,7 +74,8 @@ public final class ProcessRuntime implements Runtime {
   private ProcessRuntime(Builder builder, DataDirectory data) {
     this.data = data;
     this.time = builder.time;
-    this.images = builder.images;
+    this.images = builder.extension == null ? builder.images : builder.images.withoutDirect();
+    this.extension = builder.extension;
     this.callbacks = Collections.unmodifiableMap(new TreeMap<>(builder.callbacks));
     this.logFileBytes = builder.logFileBytes;
     this.logFiles = builder.logFiles;
@@ -84,6 +88,9 @@ public final class ProcessRuntime implements Runtime {
                 Map.of(LIMITS_LABEL, cgroups.version().name().toLowerCase(Locale.ROOT)));
     this.loop = time.newLoop("swarm-process-runtime");
     this.work = new BlockingWork(time, "swarm-process-work", loop);
+    if (extension != null) {
+      extension.opened(data.memory());
+    }
   }
 
   /**
@@ -148,6 +155,13 @@ public final class ProcessRuntime implements Runtime {
     work.close();
     loop.close();
     data.close();
+    if (extension != null) {
+      extension.close();
+    }
+  }
+
+  TaskExtension extend(TaskContext task, TaskFolder folder) throws IOException {
+    return extension == null ? TaskExtension.NONE : extension.extend(task, folder.disk());
   }
 
   ProcessImages images() {
@@ -197,6 +211,7 @@ public final class ProcessRuntime implements Runtime {
     private final Map<String, HealthCallback> callbacks = new TreeMap<>();
     private ProcessImages images = ProcessImages.NONE;
     private @Nullable NodeDescription description;
+    private @Nullable ProcessExtension extension;
     private long logFileBytes = DEFAULT_LOG_FILE_BYTES;
     private int logFiles = DEFAULT_LOG_FILES;
 
@@ -214,6 +229,12 @@ public final class ProcessRuntime implements Runtime {
     /** What the node says of itself; by default the facts of this machine. */
     public Builder description(NodeDescription said) {
       description = said;
+      return this;
+    }
+
+    /** For other artifacts of this library. The runtime then has no image but those given. */
+    public Builder extension(ProcessExtension added) {
+      extension = added;
       return this;
     }
 

@@ -16,6 +16,7 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.admission.Admission;
@@ -112,6 +113,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                     options.name(), options.time(), options.managers(), this::view, new Power()))
             : null;
     this.members = new Members(options.managers(), faults);
+    for (RuntimeFactory added : options.addedRuntimes()) {
+      if (added instanceof ProgramImages.Runtimes programs) {
+        resources.own(programs);
+      }
+    }
     this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
     Loop watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
     this.network = new EmbeddedNetwork(options, watchLoop, this::view);

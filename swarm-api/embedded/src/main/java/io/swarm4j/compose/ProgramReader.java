@@ -1,0 +1,125 @@
+package io.swarm4j.compose;
+
+import io.swarm4j.Program;
+import io.swarm4j.model.Fault.Code;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads which program stands for the image of a service. Deployments ignore that key. */
+final class ProgramReader {
+  private static final String KEY = "x-program";
+  static final Vocabulary KEYS =
+      Vocabulary.of(
+          "jar", "main", "command", "class_path", "jvm_options", "java_home", "external_names");
+
+  private ProgramReader() {}
+
+  /**
+   * The programs of all services, by image.
+   *
+   * @throws ComposeException with all faults, if there are any
+   */
+  static Map<String, Program> read(Yaml root, Reading reading) {
+    Map<String, Program> programs = new LinkedHashMap<>();
+    Value services = new Value(reading, root, "").mapping().get("services");
+    for (Value service : services == null ? List.<Value>of() : services.mapping().values()) {
+      Map<String, Value> keys = service.mapping();
+      Value section = keys.get(KEY);
+      if (section == null) {
+        continue;
+      }
+      String image = keys.containsKey("image") ? keys.get("image").text() : null;
+      Program program = program(section);
+      if (image == null) {
+        section.fault(Code.MISSING, "", "stands for the service's image; write image, too");
+      } else if (program != null
+          && !programs.computeIfAbsent(image, any -> program).equals(program)) {
+        section.fault(
+            Code.DUPLICATE,
+            image,
+            "another service has another program for its image; give each its own image");
+      }
+    }
+    if (reading.faultCount() > 0) {
+      throw reading.exception(null, List.of());
+    }
+    return Collections.unmodifiableMap(programs);
+  }
+
+  private static @Nullable Program program(Value section) {
+    int faults = section.reading().faultCount();
+    Map<String, Value> keys = section.mapping();
+    keys.forEach(
+        (key, value) -> {
+          if (!KEYS.knows(key)) {
+            value.fault(Code.INVALID, key, "unknown key; write one of " + KEYS.known());
+          }
+        });
+    List<String> kinds = Stream.of("jar", "main", "command").filter(keys::containsKey).toList();
+    if (kinds.size() != 1) {
+      section.fault(Code.INVALID, "", "write exactly one of jar, main and command");
+      return null;
+    }
+    Program program = begin(kinds.get(0), Objects.requireNonNull(keys.get(kinds.get(0))));
+    for (Map.Entry<String, Value> key : keys.entrySet()) {
+      Program before = program;
+      UnaryOperator<Program> option = option(key.getKey(), key.getValue());
+      program = before == null ? null : build(key.getValue(), () -> option.apply(before));
+    }
+    return section.reading().faultCount() > faults ? null : program;
+  }
+
+  private static @Nullable Program begin(String kind, Value value) {
+    if (kind.equals("command")) {
+      String[] words = words(value);
+      return build(value, () -> Program.command(words));
+    } else if (kind.equals("jar")) {
+      Path jar = path(value);
+      return jar == null ? null : Program.jar(jar);
+    }
+    String name = value.text();
+    return name == null ? null : build(value, () -> Program.main(name));
+  }
+
+  private static UnaryOperator<Program> option(String key, Value value) {
+    return switch (key) {
+      case "jvm_options" -> program -> program.withJvmOptions(words(value));
+      case "external_names" ->
+          program -> program.withExternalNames(Boolean.TRUE.equals(value.bool()));
+      case "class_path" ->
+          program ->
+              program.withClassPath(
+                  value.listOrOne().stream()
+                      .map(ProgramReader::path)
+                      .filter(Objects::nonNull)
+                      .toArray(Path[]::new));
+      case "java_home" -> {
+        Path home = path(value);
+        yield program -> home == null ? program : program.withJavaHome(home);
+      }
+      default -> UnaryOperator.identity();
+    };
+  }
+
+  private static String[] words(Value value) {
+    List<String> words = value.isScalar() ? value.parse(Words::split) : value.texts();
+    return words == null ? new String[0] : words.toArray(String[]::new);
+  }
+
+  private static @Nullable Path path(Value value) {
+    Reading reading = value.reading();
+    return value.parse(text -> reading.files().resolve(text, reading.variables()));
+  }
+
+  private static @Nullable Program build(Value at, Supplier<Program> maker) {
+    return at.reading().build(Origins.at(at), maker);
+  }
+}

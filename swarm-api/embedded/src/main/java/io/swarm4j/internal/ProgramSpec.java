@@ -1,0 +1,46 @@
+package io.swarm4j.internal;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a {@link io.swarm4j.Program} says.
+ *
+ * @param words the jar, the main class, or the command with its first arguments
+ * @param loader whose class path a main class has, unless {@code classPath} has entries
+ * @param javaHome null for that of this JVM
+ */
+@RecordBuilder
+public record ProgramSpec(
+    Kind kind,
+    List<String> words,
+    @Nullable ClassLoader loader,
+    List<Path> classPath,
+    @Nullable Path javaHome,
+    List<String> jvmOptions,
+    List<String> args,
+    Map<String, String> env,
+    List<Integer> ports,
+    boolean externalNames)
+    implements ProgramSpecBuilder.With {
+
+  /** What the words are. */
+  public enum Kind {
+    JAR,
+    MAIN,
+    COMMAND
+  }
+
+  public ProgramSpec {
+    env = Map.copyOf(env);
+  }
+
+  /** With nothing else said. */
+  public static ProgramSpec of(Kind kind, List<String> words, @Nullable ClassLoader loader) {
+    return new ProgramSpec(
+        kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false);
+  }
+}

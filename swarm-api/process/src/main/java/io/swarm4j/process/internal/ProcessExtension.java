@@ -1,0 +1,24 @@
+package io.swarm4j.process.internal;
+
+import io.swarm4j.agent.TaskContext;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/** Changes how a process runtime runs its tasks. Thread-safe; its methods may block. */
+public interface ProcessExtension extends AutoCloseable {
+
+  /** Hears of the folder in memory that the runtime has beside its own. */
+  void opened(Path memory);
+
+  /**
+   * Prepares a task.
+   *
+   * @param folder the task's own, which is deleted with it
+   * @throws io.swarm4j.agent.TaskFailure if the task cannot run
+   */
+  TaskExtension extend(TaskContext task, Path folder) throws IOException;
+
+  /** The runtime has ended all its tasks. */
+  @Override
+  void close();
+}

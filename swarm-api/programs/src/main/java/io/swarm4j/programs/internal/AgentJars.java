@@ -1,0 +1,132 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.programs.internal.agent.Premain;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import net.bytebuddy.ClassFileVersion;
+import net.bytebuddy.dynamic.ClassFileLocator;
+
+/**
+ * Makes the agent's jar for a JDK, once in this JVM. The agent's classes are read as resources, so
+ * it does not matter whether they are in a jar, a folder or a nested jar. Thread-safe; blocks.
+ */
+final class AgentJars {
+  /** The oldest Java that the agent's own classes run on. */
+  private static final int OLDEST = 17;
+
+  private static final List<String> CLASSES =
+      List.of(
+          "Addresses",
+          "Datagrams",
+          "Datagrams$Answer",
+          "Names",
+          "Natives",
+          "NoNativeTransports",
+          "Parent",
+          "Premain",
+          "Settings",
+          "Sockets");
+
+  /** The result depends on the JDK alone, and takes about as long to make as a JVM to start. */
+  private static final Map<Path, byte[]> MADE = new HashMap<>();
+
+  private AgentJars() {}
+
+  /**
+   * The content of the jar.
+   *
+   * @throws IOException with the reason if the agent cannot work in that JDK
+   */
+  static synchronized byte[] forJdk(Path home) throws IOException {
+    byte[] jar = MADE.get(home);
+    if (jar == null) {
+      jar = pack(instrument(home));
+      MADE.put(home, jar);
+    }
+    return jar;
+  }
+
+  private static Map<String, byte[]> instrument(Path home) throws IOException {
+    URI jrt = URI.create("jrt:/");
+    try {
+      if (home.equals(JavaCommand.OWN_HOME)) {
+        return instrument(FileSystems.getFileSystem(jrt));
+      }
+      if (!Files.exists(home.resolve("lib/jrt-fs.jar"))) {
+        throw new IOException("it needs Java " + OLDEST + " or later");
+      }
+      try (FileSystem image = FileSystems.newFileSystem(jrt, Map.of("java.home", "" + home))) {
+        return instrument(image);
+      }
+    } catch (RuntimeException unknown) {
+      throw new IOException("it does not know this JDK: " + unknown.getMessage(), unknown);
+    }
+  }
+
+  private static Map<String, byte[]> instrument(FileSystem image) throws IOException {
+    if (!Files.isDirectory(image.getPath("/modules/java.instrument"))) {
+      throw new IOException("it needs the module java.instrument");
+    }
+    ClassFileLocator classes = new BaseModule(image.getPath("/modules/java.base"));
+    int version =
+        ClassFileVersion.ofClassFile(classes.locate(Object.class.getName()).resolve())
+            .getJavaVersion();
+    if (version < OLDEST) {
+      throw new IOException("it needs Java " + OLDEST + " or later, not " + version);
+    }
+    return CallSites.instrument(classes);
+  }
+
+  private record BaseModule(Path root) implements ClassFileLocator {
+    @Override
+    public Resolution locate(String name) throws IOException {
+      Path file = root.resolve(name.replace('.', '/') + ".class");
+      return Files.exists(file)
+          ? new Resolution.Explicit(Files.readAllBytes(file))
+          : new Resolution.Illegal(name);
+    }
+
+    @Override
+    public void close() {}
+  }
+
+  private static byte[] pack(Map<String, byte[]> ofJdk) throws IOException {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    manifest.getMainAttributes().putValue("Premain-Class", Premain.class.getName());
+    manifest.getMainAttributes().putValue("Can-Redefine-Classes", "true");
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (JarOutputStream jar = new JarOutputStream(bytes, manifest)) {
+      jar.setLevel(Deflater.NO_COMPRESSION);
+      for (String name : CLASSES) {
+        try (InputStream in = Premain.class.getResourceAsStream(name + ".class")) {
+          if (in == null) {
+            throw new IOException("its class " + name + " is not on the class path");
+          }
+          String folder = Premain.class.getPackageName().replace('.', '/');
+          jar.putNextEntry(new ZipEntry(folder + "/" + name + ".class"));
+          in.transferTo(jar);
+        }
+      }
+      for (Map.Entry<String, byte[]> entry : ofJdk.entrySet()) {
+        jar.putNextEntry(new ZipEntry(entry.getKey()));
+        jar.write(entry.getValue());
+      }
+    }
+    return bytes.toByteArray();
+  }
+}

@@ -1,0 +1,73 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.model.Ip;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens a program's TCP ports on the further addresses of its task, and forwards to the first. Java
+ * programs of the same JVM and the balancer know the first address; this is for Java tasks,
+ * commands and programs of other nodes that call a task by name.
+ */
+final class FurtherAddresses {
+  private static final Logger LOG = LoggerFactory.getLogger(FurtherAddresses.class);
+
+  private final TaskNetwork network;
+  private final TaskSockets sockets;
+  private final Set<Integer> forwarded = ConcurrentHashMap.newKeySet();
+
+  FurtherAddresses(TaskNetwork network, TaskSockets sockets) {
+    this.network = network;
+    this.sockets = sockets;
+  }
+
+  void forward(int port) {
+    if (!forwarded.add(port)) {
+      return;
+    }
+    InetSocketAddress program = new InetSocketAddress(network.address().toInetAddress(), port);
+    for (Ip address : network.furtherAddresses()) {
+      try {
+        sockets.accept(
+            new ServerSocket(port, 0, address.toInetAddress()), client -> carry(client, program));
+      } catch (IOException taken) {
+        LOG.warn("task={} is not reached at {}:{}", network.hostName(), address, port, taken);
+      }
+    }
+  }
+
+  private void carry(Socket client, InetSocketAddress program) throws IOException {
+    client.setSoLinger(true, 0); // a reset, unless both sides end in good order
+    try (Socket server = new Socket(Proxy.NO_PROXY)) {
+      server.bind(new InetSocketAddress(client.getInetAddress(), 0));
+      server.connect(program);
+      CompletableFuture<Boolean> answered = new CompletableFuture<>();
+      sockets.serve(
+          () -> answered.complete(false),
+          same -> {
+            try {
+              copy(server, client);
+              answered.complete(true);
+            } catch (IOException broken) {
+              client.close();
+            }
+          });
+      copy(client, server);
+      client.setSoLinger(!answered.join(), 0);
+    }
+  }
+
+  private static void copy(Socket from, Socket to) throws IOException {
+    to.setTcpNoDelay(true);
+    from.getInputStream().transferTo(to.getOutputStream());
+    to.shutdownOutput();
+  }
+}

@@ -1,0 +1,108 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A shell that kills the programs of a node and deletes their folders when this JVM has ended, in
+ * whichever way: its input then ends. A watcher inside each program would miss those that are
+ * frozen or not Java. Thread-safe; blocks.
+ */
+final class Guard implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
+  private static final long END_SECONDS = 2;
+
+  /** Each line lists all processes that run. A killed one may write for a moment, hence two rm. */
+  private static final String SCRIPT =
+      """
+      trap '' HUP INT QUIT TERM
+      pids=
+      while read -r line; do
+        [ "$line" = closed ] && exit
+        pids=$line
+      done
+      for pid in $pids; do kill -s KILL -- "-$pid" || kill -s KILL "$pid"; done
+      rm -rf -- "$@" || { sleep 1; rm -rf -- "$@"; }
+      """;
+
+  private final Set<Long> running = new TreeSet<>();
+  private @Nullable Process shell;
+
+  /** Starts in a session of its own where it can, so that a kill of this JVM's group spares it. */
+  synchronized void start(List<Path> folders) {
+    List<String> words = new ArrayList<>();
+    Stream.of("/usr/bin/setsid", "/bin/setsid")
+        .filter(file -> Files.isExecutable(Path.of(file)))
+        .findFirst()
+        .ifPresent(words::add);
+    words.addAll(List.of("/bin/sh", "-c", SCRIPT, "swarm4j-guard"));
+    folders.forEach(folder -> words.add(folder.toAbsolutePath().toString()));
+    try {
+      shell =
+          new ProcessBuilder(words)
+              .redirectOutput(Redirect.DISCARD)
+              .redirectError(Redirect.DISCARD)
+              .start();
+    } catch (IOException failure) {
+      throw new UnavailableException(
+          "programs need /bin/sh, as Linux and macOS have it: " + failure.getMessage(), failure);
+    }
+  }
+
+  synchronized void add(long pid) {
+    running.add(pid);
+    tellRunning();
+  }
+
+  synchronized void remove(long pid) {
+    if (running.remove(pid)) {
+      tellRunning();
+    }
+  }
+
+  private void tellRunning() {
+    tell(running.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+  }
+
+  private void tell(String line) {
+    if (shell != null) {
+      try {
+        OutputStream input = shell.getOutputStream();
+        input.write((line + "\n").getBytes(StandardCharsets.US_ASCII));
+        input.flush();
+      } catch (IOException gone) {
+        LOG.warn("programs would outlive this JVM: their guard pid={} has ended", shell.pid());
+        shell = null;
+      }
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    Process open = shell;
+    tell("closed");
+    shell = null;
+    try {
+      if (open != null && !open.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
+        open.destroyForcibly();
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

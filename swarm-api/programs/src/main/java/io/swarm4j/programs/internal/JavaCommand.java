@@ -1,0 +1,187 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.ProgramSpec.Kind;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** How the JVM of a Java program is started. Blocks. */
+final class JavaCommand {
+  static final Path OWN_HOME = Path.of(System.getProperty("java.home"));
+
+  /** What runs any main class of a Spring Boot jar, whose libraries no class path can name. */
+  private static final String BOOT_LAUNCHER =
+      "org.springframework.boot.loader.launch.PropertiesLauncher";
+
+  private JavaCommand() {}
+
+  /** The command of a program's image; for Java, without what {@link #prepare} returns. */
+  static List<String> words(ProgramSpec program) {
+    if (program.kind() == Kind.COMMAND) {
+      return program.words();
+    }
+    List<String> words = new ArrayList<>();
+    words.add(home(program).resolve("bin/java").toString());
+    words.addAll(program.jvmOptions());
+    if (program.kind() == Kind.JAR) {
+      words.add("-jar");
+    } else if (isInBootJar(program)) {
+      words.addAll(List.of("-Dloader.main=" + program.words().get(0), BOOT_LAUNCHER));
+      return words;
+    }
+    words.addAll(program.words());
+    return words;
+  }
+
+  private static Path home(ProgramSpec program) {
+    return Objects.requireNonNullElse(program.javaHome(), OWN_HOME);
+  }
+
+  /**
+   * Checks a program, and writes the agent and all else that its JVM needs into a task's folder.
+   *
+   * @return the first options of that JVM, which the program's own override
+   */
+  static List<String> prepare(ProgramSpec program, Path folder) throws IOException {
+    Path home = home(program);
+    if (!Files.isExecutable(home.resolve("bin/java"))) {
+      throw ProgramTask.failure(home + " has no bin/java: name the folder of a JDK as Java home");
+    }
+    List<String> options = new ArrayList<>();
+    if (program.kind() == Kind.JAR) {
+      checkJar(Path.of(program.words().get(0)));
+    } else {
+      options.add("@" + classPathFile(program, folder));
+    }
+    byte[] content;
+    try {
+      content = AgentJars.forJdk(home);
+    } catch (IOException unfit) {
+      throw ProgramTask.failure(
+          "the Java agent cannot attach to the JDK in " + home + ": " + unfit.getMessage());
+    }
+    Path agent = Files.write(folder.resolve("agent.jar"), content);
+    options.addAll(
+        List.of(
+            "-Xbootclasspath/a:" + agent,
+            "-javaagent:" + agent + "=" + agent,
+            "-Djava.io.tmpdir=" + Folders.createPrivate(folder.resolve("tmp")),
+            "-XX:+PerfDisableSharedMem", // else a JVM that is killed leaves a file in /tmp
+            "-Dsun.net.inetaddr.ttl=0", // as the swarm's name server says of tasks
+            "-Dreactor.netty.native=false",
+            "-Dvertx.disableDnsResolver=true"));
+    return options;
+  }
+
+  private static void checkJar(Path jar) {
+    if (!Files.isRegularFile(jar)) {
+      throw ProgramTask.failure(
+          "the jar " + jar + " does not exist: build it, or correct the path");
+    }
+    Manifest manifest;
+    try (JarFile file = new JarFile(jar.toFile(), false)) {
+      manifest = file.getManifest();
+    } catch (IOException damaged) {
+      throw ProgramTask.failure(
+          jar + " cannot be read as a jar (" + damaged.getMessage() + "): build it again");
+    }
+    if (manifest == null
+        || manifest.getMainAttributes().getValue(Attributes.Name.MAIN_CLASS) == null) {
+      throw ProgramTask.failure(
+          "the jar "
+              + jar
+              + " has no main class: add Main-Class to its manifest, or use Program.main with the"
+              + " jar as class path");
+    }
+  }
+
+  /** In a file, because a test's class path can be longer than an argument may be. */
+  private static Path classPathFile(ProgramSpec program, Path folder) throws IOException {
+    List<Path> entries = new ArrayList<>();
+    for (Path entry : program.classPath()) {
+      boolean jars = entry.endsWith("*");
+      Path place = jars ? Objects.requireNonNull(entry.getParent()) : entry;
+      if (!Files.exists(place)) {
+        throw ProgramTask.failure(
+            place + " of the class path does not exist: build it, or correct the path");
+      }
+      entries.addAll(jars ? jarsIn(place) : List.of(place));
+    }
+    if (program.classPath().isEmpty()) {
+      entries.addAll(classPathOf(program.loader()));
+    }
+    String path =
+        entries.stream()
+            .map(entry -> entry.toAbsolutePath().toString())
+            .distinct()
+            .collect(Collectors.joining(File.pathSeparator));
+    String quoted = '"' + path.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    Charset ofLauncher = Charset.forName(System.getProperty("native.encoding", "UTF-8"));
+    return Files.writeString(folder.resolve("class-path"), "-cp " + quoted, ofLauncher);
+  }
+
+  private static List<Path> jarsIn(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files.filter(file -> file.toString().endsWith(".jar")).sorted().toList();
+    }
+  }
+
+  /** In the order in which a loader asks: its parent first. */
+  private static List<Path> classPathOf(@Nullable ClassLoader loader) {
+    List<Path> entries = new ArrayList<>();
+    if (loader == null || loader == ClassLoader.getSystemClassLoader()) {
+      for (String entry : System.getProperty("java.class.path", "").split(File.pathSeparator)) {
+        entries.add(Path.of(entry));
+      }
+      ModuleLayer.boot().configuration().modules().stream()
+          .flatMap(module -> module.reference().location().stream())
+          .filter(location -> "file".equals(location.getScheme()))
+          .forEach(location -> entries.add(Path.of(location)));
+      return entries;
+    }
+    if (loader.getParent() != null && loader.getParent() != ClassLoader.getPlatformClassLoader()) {
+      entries.addAll(classPathOf(loader.getParent()));
+    }
+    if (loader instanceof URLClassLoader urls) {
+      for (URL url : urls.getURLs()) {
+        if (url.getProtocol().equals("file")) {
+          entries.add(path(url));
+        }
+      }
+    }
+    return entries;
+  }
+
+  private static Path path(URL file) {
+    try {
+      return Path.of(file.toURI());
+    } catch (URISyntaxException unescaped) {
+      return Path.of(file.getPath());
+    }
+  }
+
+  private static boolean isInBootJar(ProgramSpec program) {
+    ClassLoader loader = program.loader();
+    if (loader == null || !program.classPath().isEmpty()) {
+      return false;
+    }
+    URL main = loader.getResource(program.words().get(0).replace('.', '/') + ".class");
+    return main != null && main.toString().startsWith("jar:nested:");
+  }
+}

@@ -1,0 +1,71 @@
+package io.swarm4j.programs.internal;
+
+import java.io.ByteArrayOutputStream;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The end of a program's output, without blank lines and stack frames. Thread-safe. */
+final class LastLines {
+  private static final int MOST_LINES = 5;
+
+  /** Longer lines are left out: a secret that is cut in two could no longer be redacted. */
+  private static final int MOST_BYTES = 600;
+
+  private static final Pattern NOISE = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ ).*|[\\s*=-]*");
+
+  private final ArrayDeque<String> lines = new ArrayDeque<>();
+
+  /** A stream that is also written to {@code log}. */
+  OutputStream tee(OutputStream log) {
+    return new FilterOutputStream(log) {
+      private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+      @Override
+      public void write(int one) throws IOException {
+        write(new byte[] {(byte) one}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int from, int length) throws IOException {
+        log.write(bytes, from, length);
+        for (int i = from; i < from + length; i++) {
+          if (bytes[i] == '\n') {
+            add(line);
+          } else if (line.size() <= MOST_BYTES) {
+            line.write(bytes[i]);
+          }
+        }
+      }
+
+      @Override
+      public void close() throws IOException {
+        add(line);
+        super.close();
+      }
+    };
+  }
+
+  private synchronized void add(ByteArrayOutputStream line) {
+    String text = line.toString(StandardCharsets.UTF_8).stripTrailing();
+    if (!NOISE.matcher(text).matches()) {
+      lines.add(line.size() > MOST_BYTES ? "(a long line, see the log)" : text.strip());
+      if (lines.size() > MOST_LINES) {
+        lines.remove();
+      }
+    }
+    line.reset();
+  }
+
+  /** For the end of a sentence. */
+  @Override
+  public synchronized String toString() {
+    return lines.isEmpty()
+        ? "it has printed nothing"
+        : "its last lines: " + String.join(" | ", List.copyOf(lines));
+  }
+}

@@ -1,0 +1,142 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.NodeOptions;
+import io.swarm4j.agent.ImageNames;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.process.ProcessImages;
+import io.swarm4j.process.ProcessRuntime;
+import io.swarm4j.process.internal.ProcessExtension;
+import io.swarm4j.process.internal.TaskExtension;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A process runtime for each node, with the programs as its images. A node's folder outlives its
+ * runtime, so that volumes survive a power cut. Thread-safe.
+ */
+final class ProgramRuntimes implements ProgramImages.Runtimes {
+  private static final Logger LOG = LoggerFactory.getLogger(ProgramRuntimes.class);
+
+  private final Map<String, ProgramSpec> programs;
+  private final @Nullable Path directory;
+
+  /** The Java programs of all these nodes, by each of their addresses. */
+  private final Map<Ip, TaskNetwork> peers = new ConcurrentHashMap<>();
+
+  private @Nullable Path temporary;
+
+  ProgramRuntimes(Map<String, ProgramSpec> programs, @Nullable Path directory) {
+    this.programs = programs;
+    this.directory = directory;
+  }
+
+  @Override
+  public Runtime create(NodeOptions node, Time time, Loop loop) {
+    Check.of("Program")
+        .that(time instanceof RealTime, "time", "virtual", "real time: a process does not wait")
+        .orThrow();
+    Path root = root();
+    Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
+    return ProcessRuntime.builder(time, folder)
+        .images(images())
+        .extension(new OfNode(time, directory == null ? List.of(root) : List.of()))
+        .build();
+  }
+
+  private synchronized Path root() {
+    if (directory != null) {
+      return directory;
+    }
+    if (temporary == null) {
+      try {
+        temporary = Files.createTempDirectory("swarm4j-programs-");
+      } catch (IOException failure) {
+        throw new UnavailableException(
+            "programs need a temporary folder; set java.io.tmpdir: " + failure, failure);
+      }
+    }
+    return temporary;
+  }
+
+  private ProcessImages images() {
+    ProcessImages.Builder images = ProcessImages.builder();
+    programs.forEach(
+        (name, program) ->
+            images.image(
+                name,
+                JavaCommand.words(program),
+                image -> {
+                  image.args(program.args().toArray(String[]::new));
+                  program.ports().forEach(image::expose);
+                  image.env("LANG", "C.UTF-8");
+                  String path = System.getenv("PATH");
+                  if (path != null) {
+                    image.env("PATH", path);
+                  }
+                  program.env().forEach(image::env);
+                }));
+    return images.build();
+  }
+
+  @Override
+  public synchronized void close() {
+    if (temporary != null) {
+      try {
+        Folders.delete(temporary);
+      } catch (IOException failure) {
+        LOG.warn("programs leave files in {}", temporary, failure);
+      }
+    }
+  }
+
+  private final class OfNode implements ProcessExtension {
+    private final Time time;
+    private final List<Path> folders;
+    private final Guard guard = new Guard();
+
+    OfNode(Time time, List<Path> folders) {
+      this.time = time;
+      this.folders = folders;
+    }
+
+    @Override
+    public void opened(Path memory) {
+      List<Path> all = new ArrayList<>(folders);
+      all.add(memory);
+      guard.start(all);
+    }
+
+    @Override
+    public TaskExtension extend(TaskContext task, Path folder) throws IOException {
+      String image = ImageNames.normalized(task.service().task().container().image());
+      return ProgramTask.prepare(
+          task, Objects.requireNonNull(programs.get(image)), folder, time, guard, peers);
+    }
+
+    @Override
+    public void close() {
+      guard.close();
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.model.Ip;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.UnknownHostException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * Gives a library with a resolver of its own, such as Netty, the addresses that its JVM would find.
+ * The swarm's name servers would ask the machine's about other names, and do not exist where
+ * 127.0.0.1 is the only address. Knows records of types A and AAAA.
+ */
+record TaskNameServer(TaskNetwork network) {
+  private static final int MOST_BYTES = 512;
+  private static final int HEADER = 12;
+  private static final int RECORD_HEADER = 12;
+  private static final short A = 1;
+  private static final short AAAA = 28;
+  private static final short INTERNET = 1;
+
+  /** An authoritative response, recursion desired and available. */
+  private static final int RESPONSE = 0x8580;
+
+  private static final int NO_SUCH_NAME = 3;
+  private static final short NAME_OF_QUESTION = (short) (0xC000 | HEADER);
+
+  void serve(DatagramSocket socket) throws IOException {
+    while (true) {
+      DatagramPacket packet = new DatagramPacket(new byte[MOST_BYTES], MOST_BYTES);
+      socket.receive(packet);
+      try {
+        packet.setData(answer(ByteBuffer.wrap(packet.getData(), 0, packet.getLength())));
+      } catch (BufferUnderflowException | IllegalArgumentException malformed) {
+        continue;
+      }
+      socket.send(packet);
+    }
+  }
+
+  private byte[] answer(ByteBuffer query) {
+    StringJoiner name = new StringJoiner(".");
+    query.position(HEADER);
+    for (int length = query.get() & 0xff; length > 0; length = query.get() & 0xff) {
+      byte[] label = new byte[length];
+      query.get(label);
+      name.add(new String(label, StandardCharsets.US_ASCII));
+    }
+    short type = query.getShort();
+    query.getShort(); // the class
+    List<Ip> found;
+    try {
+      found = network.resolve(name.toString());
+    } catch (UnknownHostException unknown) {
+      found = List.of();
+    }
+    ByteBuffer reply = ByteBuffer.allocate(MOST_BYTES).put(query.flip());
+    short count = 0;
+    for (Ip address : found) {
+      byte[] bytes = address.toInetAddress().getAddress();
+      if (type == (address.isV4() ? A : AAAA)
+          && reply.remaining() >= RECORD_HEADER + bytes.length) {
+        reply.putShort(NAME_OF_QUESTION).putShort(type).putShort(INTERNET);
+        reply.putInt(0).putShort((short) bytes.length).put(bytes); // to live for 0 s
+        count++;
+      }
+    }
+    reply.putShort(2, (short) (RESPONSE | (found.isEmpty() ? NO_SUCH_NAME : 0)));
+    reply.putShort(4, (short) 1).putShort(6, count).putInt(8, 0);
+    return Arrays.copyOf(reply.array(), reply.position());
+  }
+}

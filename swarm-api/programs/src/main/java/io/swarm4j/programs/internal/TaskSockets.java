@@ -1,0 +1,94 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.time.Time;
+import java.io.Closeable;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The sockets that this JVM serves for one task, each with a thread that ends with it. */
+final class TaskSockets implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskSockets.class);
+  private static final long END_MILLIS = 500;
+
+  private final ThreadFactory factory;
+  private final Set<Closeable> open = new HashSet<>();
+  private final Set<Thread> threads = new HashSet<>();
+  private boolean closed;
+
+  /** Uses a socket until it is done with it. */
+  interface Use<T> {
+    void of(T socket) throws IOException;
+  }
+
+  TaskSockets(Time time) {
+    this.factory = time.newThreads("swarm-program-network");
+  }
+
+  /** Uses a socket on a new thread, and then closes it. */
+  synchronized <T extends Closeable> void serve(T socket, Use<T> use) {
+    if (closed) {
+      quietly(socket);
+      return;
+    }
+    Thread thread = factory.newThread(() -> run(socket, use));
+    open.add(socket);
+    threads.add(thread);
+    thread.start();
+  }
+
+  /** Serves each connection of a listener. */
+  void accept(ServerSocket listener, Use<Socket> use) {
+    serve(
+        listener,
+        same -> {
+          while (true) {
+            serve(listener.accept(), use);
+          }
+        });
+  }
+
+  private <T extends Closeable> void run(T socket, Use<T> use) {
+    try (socket) {
+      use.of(socket);
+    } catch (IOException ended) {
+      LOG.trace("{} has ended", socket, ended);
+    } finally {
+      synchronized (this) {
+        open.remove(socket);
+        threads.remove(Thread.currentThread());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    List<Thread> ending;
+    synchronized (this) {
+      closed = true;
+      open.forEach(TaskSockets::quietly);
+      ending = List.copyOf(threads);
+    }
+    try {
+      for (Thread thread : ending) {
+        thread.join(END_MILLIS);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void quietly(Closeable socket) {
+    try {
+      socket.close();
+    } catch (IOException failure) {
+      LOG.debug("{} could not be closed", socket, failure);
+    }
+  }
+}

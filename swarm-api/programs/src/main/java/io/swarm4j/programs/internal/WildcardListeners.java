@@ -1,0 +1,57 @@
+package io.swarm4j.programs.internal;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The sockets that listen on one port of all addresses, as Linux lists them; elsewhere none.
+ * Blocks.
+ *
+ * @param sockets as the links to them in a process's folder read
+ */
+record WildcardListeners(List<String> sockets) {
+  private static final int INODE = 9;
+
+  static WildcardListeners on(int port) {
+    List<String> found = new ArrayList<>();
+    for (String table : List.of("/proc/net/tcp", "/proc/net/tcp6")) {
+      try (Stream<String> rows = Files.lines(Path.of(table), StandardCharsets.US_ASCII)) {
+        rows.map(row -> row.strip().split(" +"))
+            .filter(cells -> cells.length > INODE && cells[3].equals("0A"))
+            .filter(cells -> cells[1].matches("0+:.*"))
+            .filter(cells -> Integer.parseInt(cells[1].split(":")[1], 16) == port)
+            .forEach(cells -> found.add("socket:[" + cells[INODE] + "]"));
+      } catch (IOException | UncheckedIOException absent) {
+        // not Linux, or no IPv6
+      }
+    }
+    return new WildcardListeners(found);
+  }
+
+  /** Whether a process, or one that it has started, has one of them. */
+  boolean areOf(Process leader) {
+    return Stream.concat(Stream.of(leader.toHandle()), leader.descendants()).anyMatch(this::areOf);
+  }
+
+  private boolean areOf(ProcessHandle process) {
+    try (Stream<Path> links = Files.list(Path.of("/proc/" + process.pid() + "/fd"))) {
+      return links.anyMatch(this::isOne);
+    } catch (IOException | UncheckedIOException ended) {
+      return false;
+    }
+  }
+
+  private boolean isOne(Path link) {
+    try {
+      return sockets.contains(Files.readSymbolicLink(link).toString());
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/** Runs unchanged programs as tasks. */
+module io.swarm4j.programs {
+  requires transitive io.swarm4j;
+  requires io.swarm4j.process;
+  requires java.instrument;
+  requires org.slf4j;
+
+  provides io.swarm4j.internal.ProgramImages.Provider with
+      io.swarm4j.programs.internal.ProgramProvider;
+}

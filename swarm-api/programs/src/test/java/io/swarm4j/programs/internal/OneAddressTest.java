@@ -1,0 +1,95 @@
+package io.swarm4j.programs.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.testing.Surroundings;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.engine.discovery.DiscoverySelectors;
+import org.junit.platform.launcher.core.LauncherConfig;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+
+/** {@link ContainerNetworkTest} where 127.0.0.1 is the only address, as on every Mac. */
+@Tag("integration")
+class OneAddressTest {
+  private static final String MACHINE =
+      "ip link set lo up && ip address del 127.0.0.1/8 dev lo"
+          + " && ip address add 127.0.0.1/32 dev lo && exec \"$@\"";
+
+  /** This JDK, and the newest that is installed beside it. */
+  static Stream<Path> jdks() throws IOException {
+    Path own = JavaCommand.OWN_HOME;
+    try (Stream<Path> others = Files.list(own.getParent())) {
+      Path newest = others.max(Comparator.comparing(OneAddressTest::version)).orElse(own);
+      return version(newest) > version(own) ? Stream.of(own, newest) : Stream.of(own);
+    }
+  }
+
+  private static int version(Path home) {
+    try {
+      String release = Files.readString(home.resolve("release"));
+      return Integer.parseInt(release.replaceFirst("(?s).*JAVA_VERSION=\"(\\d+).*", "$1"));
+    } catch (IOException | NumberFormatException noJdk) {
+      return 0;
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("jdks")
+  void programsHaveTheNetworkOfAContainer(Path jdk) throws Exception {
+    Surroundings.require(
+        Files.isWritable(Path.of("/proc/sys/kernel/hostname")) && Files.exists(Path.of("/sbin/ip")),
+        "Linux, root and iproute2");
+    Process machine =
+        new ProcessBuilder(
+                "unshare",
+                "--net",
+                "sh",
+                "-c",
+                MACHINE,
+                "sh",
+                JavaCommand.OWN_HOME.resolve("bin/java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-Dswarm4j.test.java=" + jdk,
+                "-cp",
+                System.getProperty("java.class.path"),
+                Inside.class.getName())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(machine.getInputStream().readAllBytes(), UTF_8);
+
+    assertThat(machine.waitFor()).as(output).isZero();
+  }
+
+  /** What runs on that machine. */
+  static final class Inside {
+    private Inside() {}
+
+    public static void main(String[] args) {
+      SummaryGeneratingListener results = new SummaryGeneratingListener();
+      LauncherFactory.create(
+              LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false).build())
+          .execute(
+              LauncherDiscoveryRequestBuilder.request()
+                  .selectors(DiscoverySelectors.selectClass(ContainerNetworkTest.class))
+                  .build(),
+              results);
+      results.getSummary().printFailuresTo(new PrintWriter(System.out, true, UTF_8));
+      boolean passed =
+          results.getSummary().getTotalFailureCount() == 0
+              && results.getSummary().getTestsSucceededCount() > 0;
+      System.exit(passed ? 0 : 1);
+    }
+  }
+}
