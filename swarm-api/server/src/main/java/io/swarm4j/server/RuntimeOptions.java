@@ -65,6 +65,13 @@ final class RuntimeOptions {
               + " ${DEFAULT-VALUE}).")
   private DataPlaneKind dataPlane = DataPlaneKind.USER_SPACE;
 
+  /** Uses no Docker Engine, unless an option asks for containers. */
+  void withoutEngineByDefault() {
+    if (runtime == null && dataPlane == DataPlaneKind.USER_SPACE) {
+      runtime = RuntimeKind.IN_JVM;
+    }
+  }
+
   private RuntimeKind kind(JvmImages images) {
     return runtime != null
         ? runtime

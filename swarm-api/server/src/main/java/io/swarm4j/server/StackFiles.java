@@ -1,11 +1,13 @@
 package io.swarm4j.server;
 
+import io.swarm4j.Program;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,10 +43,18 @@ public final class StackFiles {
     return files.isEmpty() ? null : read(files, name());
   }
 
+  /** The programs that the files name, by image. */
+  Map<String, Program> programs() {
+    return files.isEmpty() ? Map.of() : ComposeFile.programs(files, options(name()));
+  }
+
+  private static ComposeOptions options(String name) {
+    return ComposeOptions.builder(name).environment(System.getenv()).build();
+  }
+
   /** The stack of some files; its variables are those of this process. */
   public static Stack read(List<Path> files, String name) {
-    return ComposeFile.read(
-        files, ComposeOptions.builder(name).environment(System.getenv()).build());
+    return ComposeFile.read(files, options(name));
   }
 
   private static String nameOf(Path file) {

@@ -1,5 +1,7 @@
 package io.swarm4j.server;
 
+import io.swarm4j.Program;
+import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.SwarmSocket;
@@ -11,7 +13,9 @@ import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
@@ -51,6 +55,14 @@ final class UpCommand implements Callable<Integer> {
           "Serves the Docker Engine API on a unix socket, for `docker` and other clients.")
   private @Nullable Path engine;
 
+  @Option(
+      names = "--jar",
+      paramLabel = "IMAGE=FILE",
+      description =
+          "Runs an executable jar in place of an image, as x-program does in a compose file. A stack"
+              + " of such programs needs no Docker Engine.")
+  private Map<String, Path> jars = new LinkedHashMap<>();
+
   @Mixin private MonitorOptions monitor = new MonitorOptions();
 
   private final PrintStream out = System.out;
@@ -58,6 +70,11 @@ final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Stack stack = files.read();
+    Map<String, Program> programs = new LinkedHashMap<>(files.programs());
+    jars.forEach((image, jar) -> programs.put(image, Program.jar(jar)));
+    if (stack != null && !programs.isEmpty() && areAllPrograms(stack, programs)) {
+      runtime.withoutEngineByDefault();
+    }
     monitor.check();
     if (engine != null) {
       EngineApi.check(engine);
@@ -65,14 +82,24 @@ final class UpCommand implements Callable<Integer> {
     TemporaryFolder.sweep(runtime.engine(JvmImages.NONE));
     try (EndSignal signal = new EndSignal();
         TemporaryFolder folder = data == null ? TemporaryFolder.create() : null) {
-      run(stack, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
+      run(stack, programs, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
     }
     return 0;
   }
 
-  private void run(@Nullable Stack stack, Path directory, EndSignal signal) throws Exception {
+  private static boolean areAllPrograms(Stack stack, Map<String, Program> programs) {
+    List<String> images = programs.keySet().stream().map(ImageNames::normalized).toList();
+    return stack.services().stream()
+        .allMatch(
+            service -> images.contains(ImageNames.normalized(service.task().container().image())));
+  }
+
+  private void run(
+      @Nullable Stack stack, Map<String, Program> programs, Path directory, EndSignal signal)
+      throws Exception {
     SwarmNodeBuilder builder =
         SwarmNode.builder(directory).listen("127.0.0.1:0").publishOnLocalhost(true);
+    programs.forEach(builder::image);
     SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(directory, JvmImages.NONE);
     runtime.applyTo(builder, directory, JvmImages.NONE, forTasks);
     try (SwarmNode node = builder.start()) {

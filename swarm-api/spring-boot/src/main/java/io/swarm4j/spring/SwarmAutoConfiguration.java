@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
 import java.util.function.BiConsumer;
@@ -17,8 +18,8 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Starts a swarm with the application, unless that has one of its own. Beans of type {@link
- * JvmImage} are its images, by the names of the beans. It ends after the web server, so that open
- * requests still find their tasks.
+ * JvmImage} and {@link Program} are its images, by the names of the beans. It ends after the web
+ * server, so that open requests still find their tasks.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SwarmProperties.class)
@@ -44,6 +45,7 @@ public class SwarmAutoConfiguration {
       builder.dataDirectory(settings.dataDirectory());
     }
     forEachImage(beans, builder::image);
+    BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.start();
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Check;
@@ -9,6 +10,7 @@ import io.swarm4j.node.SwarmNodeBuilder;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -75,6 +77,7 @@ class SwarmClusterAutoConfiguration {
     JvmImages.Builder images = JvmImages.builder();
     SwarmAutoConfiguration.forEachImage(beans, images::image);
     builder.images(images.build());
+    BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     return builder.start();
   }
