@@ -97,6 +97,7 @@ public final class Agent implements AutoCloseable {
   private NodeDescription described = NodeDescription.UNKNOWN;
   private boolean describedAnew;
   private boolean recovered;
+  private volatile boolean expelled;
   private boolean closed;
 
   /**
@@ -329,6 +330,9 @@ public final class Agent implements AutoCloseable {
       registered(registered);
     } else if (message instanceof ToNode.Refused refused) {
       lost(connection, refused.why());
+      if (refused.equals(ToNode.Refused.NO_MEMBER)) {
+        expel();
+      }
     } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
       fencing.answered(asked);
       renewLease(
@@ -366,6 +370,30 @@ public final class Agent implements AutoCloseable {
     }
   }
 
+  /**
+   * Ends all tasks in good order. The agent keeps asking all the same: a deposed leader may not
+   * know a node that has just joined.
+   */
+  private void expel() {
+    if (expelled && runs.isEmpty()) {
+      return;
+    }
+    LOG.warn("node {} was removed from the swarm, and stops its tasks", node);
+    expelled = true;
+    List<TaskRun> all = List.copyOf(runs.values());
+    runs.clear();
+    all.forEach(fencing::removed);
+    unreported.clear();
+    removeAllBut(List.of());
+    listener.expelled(
+        CompletableFuture.allOf(all.stream().map(TaskRun::expel).toArray(CompletableFuture[]::new)));
+  }
+
+  /** Whether the leader has last said that this node is no member. Any thread. */
+  public boolean isRemoved() {
+    return expelled;
+  }
+
   private void registered(ToNode.Registered registered) {
     if (registered.term() < latestTerm) {
       // A deposed leader may not know yet that others have moved this node's tasks elsewhere.
@@ -378,6 +406,7 @@ public final class Agent implements AutoCloseable {
       return;
     }
     latestTerm = registered.term();
+    expelled = false;
     fencing.answered(asked);
     renewLease(registered.failover(), registered.unconfirmed(), asked);
     unansweredRegistrations = 0;

@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import java.util.concurrent.CompletionStage;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.NodeDescription;
@@ -16,6 +17,13 @@ public interface AgentListener {
 
   /** The node has heard all its tasks from the manager that leads, or lost its session with it. */
   default void inReach(boolean reached) {}
+
+  /**
+   * The node has learnt that it was removed from the swarm.
+   *
+   * @param ended completes on the loop once its tasks have ended
+   */
+  default void expelled(CompletionStage<Void> ended) {}
 
   /** The node has looked at itself. */
   default void described(NodeDescription description) {}

@@ -688,6 +688,19 @@ final class TaskRun {
     }
   }
 
+  /** Ends the container in good order, and then removes it; completes on the loop. */
+  CompletableFuture<Void> expel() {
+    CompletableFuture<Void> ended = new CompletableFuture<>();
+    FailoverTiming timing = agent.lease().timing();
+    stopped(
+        retire(isFenced() && timing != null ? timing.stopGrace() : grace()), // its successor starts
+        () -> {
+          remove();
+          ended.complete(null);
+        });
+    return ended;
+  }
+
   /** Ends the container in good order; nothing is reported any more. */
   CompletionStage<Void> retire(Duration limit) {
     abandon();

@@ -269,7 +269,7 @@ public final class Dispatcher implements Reconciler {
       peer.out.accept(new ToNode.Refused(String.valueOf(failure.getMessage())));
     } else if (!Boolean.TRUE.equals(known)) {
       registrations.remove(session.node);
-      peer.out.accept(new ToNode.Refused("node not registered"));
+      peer.out.accept(ToNode.Refused.NO_MEMBER);
     } else if (control == null) {
       peer.out.accept(new ToNode.Refused(NOT_LEADING));
     } else if (peer.session == session) {
@@ -537,7 +537,7 @@ public final class Dispatcher implements Reconciler {
     if (session != null) {
       session.expiry.cancel();
       streams.closed(session, "node was removed");
-      session.send(new ToNode.Refused("node not registered"));
+      session.send(ToNode.Refused.NO_MEMBER);
     }
     registrations.remove(node.id());
     leases.renew(node.id(), null);

@@ -35,6 +35,49 @@ class AgentSessionTest {
   }
 
   @Test
+  void aNodeThatWasRemovedStopsItsTasksInGoodOrder() {
+    Assignment task = manager.newTask();
+    manager.runtime.stopTakes = Duration.ofSeconds(5);
+    manager.assign(true, task);
+
+    manager.tell(new ToNode.Refused("node not registered"));
+    manager.reachable = false;
+    assertThat(manager.runtime.running()).containsExactly(task.task().id());
+    manager.passSeconds(5);
+
+    assertThat(manager.runtime.running()).isEmpty();
+    assertThat(manager.agent.isRemoved()).isTrue();
+  }
+
+  @Test
+  void soDoesOneThatLearnsItAfterARestart() {
+    manager.assign(true, manager.newTask());
+    manager.answers = false;
+    manager.restartAgent();
+    assertThat(manager.runtime.running()).hasSize(1);
+
+    manager.tell(ToNode.Refused.NO_MEMBER);
+
+    assertThat(manager.runtime.running()).isEmpty();
+  }
+
+  @Test
+  void otherRefusalsStopNothingAndANodeThatIsAMemberAfterAllGetsTasks() {
+    manager.assign(true, manager.newTask());
+    manager.tell(new ToNode.Refused("session invalid"));
+    manager.passSeconds(1);
+    assertThat(manager.runtime.running()).hasSize(1);
+
+    manager.tell(ToNode.Refused.NO_MEMBER);
+    manager.passSeconds(1);
+    Assignment next = manager.newTask();
+    manager.assign(true, next);
+
+    assertThat(manager.runtime.running()).containsExactly(next.task().id());
+    assertThat(manager.agent.isRemoved()).isFalse();
+  }
+
+  @Test
   void whyANodeCannotTakeOverWhatItHadIsToldUntilItCan() {
     FakeManager manager = new FakeManager();
     CompletableFuture<Void> recovery = new CompletableFuture<>();

@@ -148,7 +148,7 @@ class SwarmCliTest {
     assertThat(worker.joinBy(manager, "worker").err()).contains("already part of a swarm");
     manager.docker("node", "rm", "--force", "w1").ok();
     assertThat(worker.joinBy(manager, "worker").err())
-        .as("it does not know that it was removed")
+        .as("it has to leave first")
         .contains("already part of a swarm");
     assertThat(worker.docker("swarm", "leave").ok()).isEqualTo("Node left the swarm.");
     worker.joinBy(manager, "worker").ok();

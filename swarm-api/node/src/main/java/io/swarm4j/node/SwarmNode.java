@@ -432,14 +432,14 @@ public final class SwarmNode implements AutoCloseable {
     }
     MemberNode leaving = require();
     ManagerPart part = leaving.manager();
-    if (part != null && !force) {
+    if (part != null && !force && !leaving.isRemoved()) {
       throw new UnavailableException(
           "You are attempting to leave the swarm on a node that is participating as a manager. "
               + ManagerLoss.of(part.view())
               + " Use `--force` to ignore this message.");
     }
     leaving.endTasks(Host.CLOSE_LIMIT);
-    if (!isLastManager(leaving)) {
+    if (!isLastManager(leaving) && !leaving.isRemoved()) {
       try {
         leaving.sayFarewell().toCompletableFuture().join();
       } catch (CompletionException unheard) {

@@ -33,7 +33,10 @@ public sealed interface ToNode {
   }
 
   /** The session is not, or no longer, valid; the node shall register anew after a while. */
-  record Refused(String why) implements ToNode {}
+  record Refused(String why) implements ToNode {
+    /** The node is no member: it was removed, and its tasks run elsewhere. */
+    public static final Refused NO_MEMBER = new Refused("node not registered");
+  }
 
   /**
    * A heartbeat was heard.

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
@@ -532,7 +533,7 @@ public final class ManagerPart implements AutoCloseable {
       if (node == null) {
         return manager.isLeading()
             ? Status.PERMISSION_DENIED.withDescription(
-                "Permission denied: node " + caller.node() + " was removed from swarm")
+                "Permission denied: node " + caller.node() + NodeProtocol.REMOVED)
             : Status.UNAVAILABLE.withDescription("this manager does not know the caller yet");
       }
       boolean manages = caller.role() == NodeRole.MANAGER && node.role() == NodeRole.MANAGER;

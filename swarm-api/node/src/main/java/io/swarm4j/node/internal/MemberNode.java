@@ -170,7 +170,7 @@ public final class MemberNode implements AutoCloseable {
     agent =
         new AgentAssembly(identity().node(), address, runtime, this::describe)
             .agent(agentLoop, time.newChance(), orLocalLeader(remote), names());
-    tasks = resources.own(new OwnTasks(agent.node(), address, time));
+    tasks = resources.own(new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
     agent.tell(tasks);
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
@@ -343,6 +343,28 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
+  /** A node that was removed closes its published ports and overlays. */
+  private synchronized void forgetSwarm() {
+    if (closed || !isRemoved()) {
+      return;
+    }
+    ManagerPart part = manager;
+    if (part != null && following != null) {
+      Closeables.quietly(following);
+      following = null;
+      followOnceCaughtUp(part);
+    }
+    state.restart(Math.max(1, state.view().revision()), List.of()); // 0 means: not known yet
+    if (dataPlane != null) {
+      dataPlane.release();
+    }
+  }
+
+  /** Whether the leader has said that this node is no member any more. */
+  public boolean isRemoved() {
+    return agent.isRemoved();
+  }
+
   /**
    * Waits until this manager has a vote.
    *
@@ -464,6 +486,9 @@ public final class MemberNode implements AutoCloseable {
 
   /** What keeps this node from doing its part; empty if nothing does. */
   public List<String> troubles() {
+    if (isRemoved()) {
+      return List.of(OwnTasks.REMOVED);
+    }
     List<String> found = new ArrayList<>(addressTroubles());
     ManagerPart part = manager;
     if (part != null) {

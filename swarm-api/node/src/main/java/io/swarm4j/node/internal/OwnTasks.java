@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import java.util.concurrent.CompletionStage;
 import io.swarm4j.agent.AgentListener;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Endpoint;
@@ -36,7 +37,13 @@ import java.util.function.UnaryOperator;
  * swarm's state. Called on the agent's loop.
  */
 final class OwnTasks implements AgentListener, AutoCloseable {
+  /** What a node says that is no member any more. */
+  static final String REMOVED =
+      "this node was removed from the swarm, and stops its tasks; run \"docker swarm leave\" here,"
+          + " or empty its data directory, before it joins again";
+
   private final Time time;
+  private final Runnable vacated;
   private final FollowedState state = new FollowedState();
   private final Map<TaskId, List<Network>> networks = new HashMap<>();
   private Node self;
@@ -45,8 +52,10 @@ final class OwnTasks implements AgentListener, AutoCloseable {
    * Of a node that has said nothing yet.
    *
    * @param address under which its tasks are reached
+   * @param vacated runs once the node has ended its tasks because it was removed
    */
-  OwnTasks(NodeId node, String address, Time time) {
+  OwnTasks(NodeId node, String address, Time time, Runnable vacated) {
+    this.vacated = vacated;
     this.time = time;
     NodeStatus status = new NodeStatus(NodeState.UNKNOWN, "", address, time.now());
     NodeSpec spec = NodeSpec.of(NodeRole.WORKER);
@@ -65,7 +74,7 @@ final class OwnTasks implements AgentListener, AutoCloseable {
 
   void moveTo(String address) {
     NodeStatus now = self.status();
-    change(known -> known.withStatus(new NodeStatus(now.state(), "", address, now.since())));
+    change(known -> known.withStatus(new NodeStatus(now.state(), now.message(), address, now.since())));
   }
 
   FollowedState state() {
@@ -85,6 +94,12 @@ final class OwnTasks implements AgentListener, AutoCloseable {
   public void inReach(boolean reached) {
     NodeState now = reached ? NodeState.READY : NodeState.DISCONNECTED;
     change(known -> known.withStatus(known.status().to(now, "", time.now())));
+  }
+
+  @Override
+  public void expelled(CompletionStage<Void> ended) {
+    change(known -> known.withStatus(known.status().to(NodeState.DOWN, REMOVED, time.now())));
+    ended.thenRun(vacated);
   }
 
   @Override

@@ -203,13 +203,14 @@ public final class SystemRoutes {
     Swarm swarm = access.seat().swarm();
     boolean leaderless = access.seat().isLeaderless();
     Node self = access.seat().self();
+    boolean removed = swarm == null && self != null && self.status().state() == Node.NodeState.DOWN;
     ObjectNode node =
         Json.object()
             .put("NodeID", access.seat().nodeId())
             .put("NodeAddr", self == null ? "" : self.status().address())
             .put("LocalNodeState", access.seat().standing().name().toLowerCase(Locale.ROOT))
             .put("ControlAvailable", access.isManager())
-            .put("Error", leaderless ? String.join("; ", access.seat().troubles()) : "");
+            .put("Error", leaderless || removed ? String.join("; ", access.seat().troubles()) : "");
     if (swarm == null || self == null || leaderless) {
       List<String> known = access.seat().managers();
       return known.isEmpty()

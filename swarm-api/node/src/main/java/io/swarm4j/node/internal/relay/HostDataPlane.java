@@ -72,7 +72,8 @@ public final class HostDataPlane implements AutoCloseable {
   private final RelayServer server;
   private final RelayClient client;
   private final Loop loop;
-  private final MachinePlane plane;
+  private final Supplier<MachinePlane> planes;
+  private volatile MachinePlane plane;
   private volatile String address;
   private volatile List<String> troubles = List.of();
   private View seen = View.EMPTY;
@@ -92,7 +93,8 @@ public final class HostDataPlane implements AutoCloseable {
     this.state = state;
     this.managers = managers;
     this.outside = localhost ? outside(settings) : List.of();
-    this.plane = new MachinePlane(name + "-machine", time, localhost, neighbours());
+    this.planes = () -> new MachinePlane(name + "-machine", time, localhost, neighbours());
+    this.plane = planes.get();
     this.connections = new GrpcEventLoops("swarm-" + name + "-relay", time);
     try {
       this.server = listen(settings, host, own, state, connections);
@@ -236,6 +238,15 @@ public final class HostDataPlane implements AutoCloseable {
 
   public void start() {
     loop.execute(this::look);
+  }
+
+  /** Leaves the traffic of this machine to another process, if this one carries it. */
+  public void release() {
+    loop.execute(
+        () -> {
+          plane.close();
+          plane = planes.get();
+        });
   }
 
   private void look() {

@@ -46,6 +46,9 @@ public final class NodeProtocol {
   /** Tells a process from the one that had the same identity before it. */
   static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
+  /** How the leader's refusal of a node that is no member ends, in all versions. */
+  public static final String REMOVED = " was removed from swarm";
+
   private static final String SERVICE = "swarm4j.Node/";
 
   /** Admits a node that has no certificate yet. */

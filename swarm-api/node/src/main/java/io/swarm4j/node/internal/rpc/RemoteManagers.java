@@ -128,7 +128,12 @@ public final class RemoteManagers implements Managers {
         known.leads(leader);
       }
       if (ended.compareAndSet(false, true)) {
-        report(status);
+        if (status.getCode() == Status.Code.PERMISSION_DENIED
+            && String.valueOf(status.getDescription()).endsWith(NodeProtocol.REMOVED)) {
+          receiver.accept(ToNode.Refused.NO_MEMBER);
+        } else {
+          report(status);
+        }
         channel.shutdownNow();
         closed.run();
       }
