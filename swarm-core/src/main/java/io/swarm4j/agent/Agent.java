@@ -386,7 +386,8 @@ public final class Agent implements AutoCloseable {
     unreported.clear();
     removeAllBut(List.of());
     listener.expelled(
-        CompletableFuture.allOf(all.stream().map(TaskRun::expel).toArray(CompletableFuture[]::new)));
+        CompletableFuture.allOf(
+            all.stream().map(TaskRun::expel).toArray(CompletableFuture[]::new)));
   }
 
   /** Whether the leader has last said that this node is no member. Any thread. */

@@ -1,11 +1,11 @@
 package io.swarm4j.agent;
 
-import java.util.concurrent.CompletionStage;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Hears what a node knows of itself and its tasks, with or without a manager in reach. Called on

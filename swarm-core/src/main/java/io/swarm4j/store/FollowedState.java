@@ -63,6 +63,19 @@ public final class FollowedState implements AutoCloseable {
   }
 
   /**
+   * Takes in what an earlier process of the node knew, unless anything is known by now.
+   *
+   * @return whether it was taken
+   */
+  public synchronized boolean beginWith(long revision, List<StoreObject> objects) {
+    if (source != null || view.revision() != 0) {
+      return false;
+    }
+    restart(View.of(revision, objects));
+    return true;
+  }
+
+  /**
    * Takes in what has changed since; ignored while a manager of this process is followed.
    *
    * @param revision of the manager's state

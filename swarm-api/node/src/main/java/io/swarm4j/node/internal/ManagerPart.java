@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
@@ -49,6 +48,7 @@ import io.swarm4j.node.internal.rpc.LeaderCalls;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.ManagerRpcService;
 import io.swarm4j.node.internal.rpc.MeetService;
+import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ManageRequest;
 import io.swarm4j.node.internal.rpc.NodeServer;

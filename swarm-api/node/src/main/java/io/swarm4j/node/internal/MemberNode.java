@@ -5,6 +5,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ElectionNotice;
@@ -21,6 +22,8 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -29,6 +32,7 @@ import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.Renewal;
 import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.relay.NetworkStateReceiver;
+import io.swarm4j.node.internal.relay.SavedNetworkState;
 import io.swarm4j.node.internal.rpc.DuplicateNodeException;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
@@ -170,7 +174,9 @@ public final class MemberNode implements AutoCloseable {
     agent =
         new AgentAssembly(identity().node(), address, runtime, this::describe)
             .agent(agentLoop, time.newChance(), orLocalLeader(remote), names());
-    tasks = resources.own(new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
+    tasks =
+        resources.own(
+            new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
     agent.tell(tasks);
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
@@ -267,10 +273,14 @@ public final class MemberNode implements AutoCloseable {
     return named != null ? named : Advertised.address(settings, 0).host();
   }
 
-  /** Names are known where the state is: a worker asks the leader. */
+  /** A worker asks the leader; without one it goes by what its data plane knows, if anything. */
   private NameResolver names() {
+    NameResolver lastKnown = new Discovery(state::view, AddressPlan::isLoopback);
     return (name, networks) -> {
       ManagerPart part = manager;
+      if (part == null && !agent.hasSession() && state.view().revision() != 0) {
+        return lastKnown.resolve(name, networks);
+      }
       return part == null
           ? Joining.awaitForTask(
                   calls.call(NodeProtocol.RESOLVE, new Question(name, networks), RESOLVE_LIMIT))
@@ -443,6 +453,12 @@ public final class MemberNode implements AutoCloseable {
   public void start() {
     renewal.start();
     addresses.start();
+    if (!(runtime instanceof JvmRuntime)) { // whose tasks end with this process
+      resources
+          .own(
+              new SavedNetworkState(directory.networkState(), own, state, roles, this::needsOthers))
+          .start();
+    }
     if (dataPlane != null) {
       dataPlane.start();
     }
@@ -455,6 +471,11 @@ public final class MemberNode implements AutoCloseable {
     first.thenRun(() -> meet(part));
     part.leads().thenRun(() -> agentLoop.execute(() -> first.complete(null)));
     agentLoop.schedule(ALONE_LIMIT, () -> first.complete(null));
+  }
+
+  private boolean needsOthers() {
+    ManagerPart part = manager;
+    return part == null || !part.isOnlyManager();
   }
 
   /** Looks for the leader, which the only manager is about to be itself. */

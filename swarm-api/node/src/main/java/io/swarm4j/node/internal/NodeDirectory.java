@@ -52,6 +52,7 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String CERTIFICATE = "certificate.pem";
   private static final String ROOTS = "roots.pem";
   private static final String DRAINED = "drained";
+  private static final String NETWORK = "network-state";
   private static final String LOG = "raft";
   private static final String RUNTIME = "runtime";
 
@@ -60,6 +61,8 @@ public final class NodeDirectory implements AutoCloseable {
       Set.of(
           RUNTIME,
           DRAINED,
+          NETWORK,
+          NETWORK + ".tmp",
           PLACES,
           PLACES + ".tmp",
           ROOTS + ".tmp",
@@ -142,6 +145,11 @@ public final class NodeDirectory implements AutoCloseable {
 
   public Path log() {
     return path.resolve(LOG);
+  }
+
+  /** Where it keeps what its data plane knows. */
+  Path networkState() {
+    return path.resolve(NETWORK);
   }
 
   /** Whether the node is a manager whose files can only be read with the swarm's unlock key. */
@@ -441,6 +449,7 @@ public final class NodeDirectory implements AutoCloseable {
     try {
       Files.deleteIfExists(path.resolve(STATE)); // from here on it is no member
       Files.deleteIfExists(path.resolve(PLACES));
+      Files.deleteIfExists(networkState());
       Files.deleteIfExists(path.resolve(CERTIFICATE));
       Files.deleteIfExists(path.resolve(ROOTS));
       Files.deleteIfExists(path.resolve(DRAINED));

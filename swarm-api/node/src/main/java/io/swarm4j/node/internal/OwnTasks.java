@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import java.util.concurrent.CompletionStage;
 import io.swarm4j.agent.AgentListener;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.Endpoint;
@@ -30,6 +29,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
@@ -74,7 +74,9 @@ final class OwnTasks implements AgentListener, AutoCloseable {
 
   void moveTo(String address) {
     NodeStatus now = self.status();
-    change(known -> known.withStatus(new NodeStatus(now.state(), now.message(), address, now.since())));
+    change(
+        known ->
+            known.withStatus(new NodeStatus(now.state(), now.message(), address, now.since())));
   }
 
   FollowedState state() {

@@ -139,7 +139,7 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /** Tells loopback networks apart; empty where that is not known. */
-  private static String machine() {
+  static String machine() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
           + "/"

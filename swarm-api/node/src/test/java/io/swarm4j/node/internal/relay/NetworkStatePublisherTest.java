@@ -31,9 +31,14 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceFrontend;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
+import io.swarm4j.security.NodeCredentials;
+import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.security.Trust;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -46,6 +51,11 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,6 +63,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a worker's data plane is told of the state, from the manager's store to its own copy. */
 class NetworkStatePublisherTest {
@@ -286,6 +297,59 @@ class NetworkStatePublisherTest {
 
     assertThat(lost).hasSize(1);
     assertThat(known()).containsExactly("shop");
+  }
+
+  private NodeTls.Source newKey() {
+    CertificateAuthority authority = CertificateAuthority.create(time);
+    KeyPair pair = CertificateAuthority.newKey();
+    NodeIdentity identity = new NodeIdentity(here.id(), NodeRole.WORKER, ids.cluster());
+    NodeCredentials credentials =
+        new NodeCredentials(
+            pair.getPrivate(),
+            authority.issue(CertificateAuthority.request(pair), identity, Duration.ofDays(1)),
+            new Trust(List.of(authority.root())));
+    return () -> credentials;
+  }
+
+  /** Runs a process of the node for a while, and kills it. */
+  private FollowedState run(Path file, NodeTls.Source key, FollowedState state) {
+    try (Loop process = time.newLoop("process")) {
+      new SavedNetworkState(file, key, state, process, () -> true).start();
+      time.advance(SavedNetworkState.PATIENCE.plus(SavedNetworkState.PERIOD));
+    }
+    return state;
+  }
+
+  @Test
+  void aNodeThatIsKilledBeginsWithWhatItKnewUntilAManagerAnswers(@TempDir Path folder)
+      throws Exception {
+    Path file = folder.resolve("state");
+    NodeTls.Source key = newKey();
+    task(service("shop", front, 8080), here, front);
+    run(file, key, worker);
+
+    run(file, key, new FollowedState());
+    FollowedState third = run(file, key, new FollowedState());
+    assertThat(third.view().objects()).containsExactlyElementsOf(worker.view().objects());
+
+    service("stock", front, 0);
+    try (AutoCloseable following = third.follow(store, Runnable::run)) {
+      assertThat(following).isNotNull();
+      assertThat(third.view().services()).hasSize(2);
+    }
+  }
+
+  @Test
+  void whatANodeHasSavedIsOfNoUseWithoutItsKeyOrDamaged(@TempDir Path folder) throws Exception {
+    Path file = folder.resolve("state");
+    NodeTls.Source key = newKey();
+    task(service("shop", front, 8080), here, front);
+    run(file, key, worker);
+
+    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("shop");
+    assertThat(run(file, newKey(), new FollowedState()).view().revision()).isZero();
+    Files.write(file, new byte[3]);
+    assertThat(run(file, key, new FollowedState()).view().revision()).isZero();
   }
 
   @Test
