@@ -87,6 +87,28 @@ class TcpTest {
   }
 
   @Test
+  void onlyALeaderIsConfirmedAndOnlyByTheAnswersOfAMajority() throws Exception {
+    group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
+    found("a");
+    group.timing(new RaftTiming(Duration.ofHours(1), Duration.ofHours(1)));
+    group.start(at(freeAddress(), "b"));
+    add("b");
+    RaftLog leader = group.get("a").log;
+
+    long beforeWrite = System.nanoTime();
+    group.get("a").writeAndAwait("web");
+    Duration confirmed = leader.unconfirmedFor();
+    assertThat(confirmed).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - beforeWrite));
+    assertThat(group.get("b").log.unconfirmedFor()).isGreaterThan(Duration.ofHours(1));
+
+    group.stop("b");
+    long afterStop = System.nanoTime();
+    group.start(at(freeAddress(), "c")); // takes a while, and has no vote
+    long alone = Duration.ofNanos(System.nanoTime() - afterStop).toMillis();
+    assertThat(leader.unconfirmedFor().toMillis()).isGreaterThanOrEqualTo(alone);
+  }
+
+  @Test
   void aLeaderThatEndsIsReplacedWithoutAnElectionTimeout() throws Exception {
     // The leader needs heartbeats: an appender of Ratis that misses a signal sleeps until the next.
     group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));

@@ -101,7 +101,7 @@ public final class BalancingMoves {
       if (task.isDesiredAlive()
           && task.status().isReady()
           && !settled.contains(task.id())
-          && !Takeovers.hasSuccessor(state, task)) {
+          && isAloneInItsSlot(task)) {
         int slot = model.activeOn(task.id());
         Node node = slot < 0 ? null : model.nodes.nodeIn(slot);
         if (node != null && node.isSchedulable()) {
@@ -123,6 +123,11 @@ public final class BalancingMoves {
         fullest.add(slot);
       }
     }
+  }
+
+  /** Neither about to be replaced, nor standing in for a task whose node may be back. */
+  private boolean isAloneInItsSlot(Task task) {
+    return state.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isDesiredAlive).count() == 1;
   }
 
   /** Looks where a task would be placed now; whether it is better off there. */

@@ -240,7 +240,7 @@ class FailoverTest {
           cluster.submit(
               tx -> tx.put(tx.cluster().withSpec(tx.cluster().spec().withFailover(next)))));
 
-      assertAllRunWithin(cluster, ofSeconds(120), lost);
+      assertAllRunWithin(cluster, Duration.ofMinutes(2), lost);
     }
   }
 
@@ -327,6 +327,25 @@ class FailoverTest {
       assertThat(cluster.machines())
           .extracting(name -> cluster.runtime(name).running())
           .containsOnly(3);
+    }
+  }
+
+  @Test
+  void aStandInDoesNotMoveWhenTheOriginalReturns() {
+    DisconnectPolicy keepsOriginal = new DisconnectPolicy.ReplaceAfter(Duration.ZERO, DisconnectPolicy.Survivor.ORIGINAL);
+    try (SimulatedCluster cluster = start(1, 3, FAILOVER)) {
+      String away = member(cluster, false);
+      Users.create(cluster, ServiceSpec.of("shards", "web").withReplicas(SHARDS).withDisconnect(keepsOriginal));
+      cluster.pass(ofSeconds(1));
+      List<TaskId> originals = runningBeside(cluster);
+      Loss.PARTITION.strike.accept(cluster, away);
+      cluster.pass(FAILOVER);
+      Users.create(cluster, ServiceSpec.of("other", "web").withReplicas(12));
+      cluster.pass(ofSeconds(1));
+      cluster.heal();
+      cluster.pass(ofSeconds(30));
+
+      assertThat(runningBeside(cluster)).containsAll(originals).hasSize(SHARDS + 12);
     }
   }
 

@@ -129,7 +129,7 @@ class FailoverSettingTest {
         .hasMessageContainingAll("failover", "1999ms", "2s");
     assertThatThrownBy(
             () ->
-                nodes.builder("a").failover(ofMillis(3000)).electionTimeout(ofMillis(1000)).start())
+                nodes.builder("a").failover(Duration.ofSeconds(3)).electionTimeout(Duration.ofSeconds(1)).start())
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("electionTimeout", "1s", "250ms", "failover of 3s");
   }
