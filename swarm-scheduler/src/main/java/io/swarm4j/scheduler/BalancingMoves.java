@@ -13,7 +13,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdateStatus;
-import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.State;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -127,7 +126,10 @@ public final class BalancingMoves {
 
   /** Neither about to be replaced, nor standing in for a task whose node may be back. */
   private boolean isAloneInItsSlot(Task task) {
-    return state.tasksIn(task.serviceId(), task.slot()).stream().filter(Task::isDesiredAlive).count() == 1;
+    return state.tasksIn(task.serviceId(), task.slot()).stream()
+            .filter(Task::isDesiredAlive)
+            .count()
+        == 1;
   }
 
   /** Looks where a task would be placed now; whether it is better off there. */

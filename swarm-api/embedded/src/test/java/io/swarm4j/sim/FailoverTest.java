@@ -332,10 +332,13 @@ class FailoverTest {
 
   @Test
   void aStandInDoesNotMoveWhenTheOriginalReturns() {
-    DisconnectPolicy keepsOriginal = new DisconnectPolicy.ReplaceAfter(Duration.ZERO, DisconnectPolicy.Survivor.ORIGINAL);
+    DisconnectPolicy keepsOriginal =
+        new DisconnectPolicy.ReplaceAfter(Duration.ZERO, DisconnectPolicy.Survivor.ORIGINAL);
     try (SimulatedCluster cluster = start(1, 3, FAILOVER)) {
       String away = member(cluster, false);
-      Users.create(cluster, ServiceSpec.of("shards", "web").withReplicas(SHARDS).withDisconnect(keepsOriginal));
+      Users.create(
+          cluster,
+          ServiceSpec.of("shards", "web").withReplicas(SHARDS).withDisconnect(keepsOriginal));
       cluster.pass(ofSeconds(1));
       List<TaskId> originals = runningBeside(cluster);
       Loss.PARTITION.strike.accept(cluster, away);

@@ -48,6 +48,8 @@ import org.jspecify.annotations.Nullable;
  * Describes a node before it starts, or one of a swarm that is to be recovered. Not thread-safe.
  */
 public final class SwarmNodeBuilder {
+  private static final Duration FAILOVER_OF_MEMBERS = Duration.ofSeconds(5);
+
   private final Path directory;
   private @Nullable String hostname;
   private @Nullable HostPort listen;
@@ -69,6 +71,7 @@ public final class SwarmNodeBuilder {
   private AccessPolicy access = AccessPolicy.OPEN;
   private @Nullable Duration electionTimeout;
   private @Nullable Duration failover;
+  private boolean failoverChosen;
   private Time time = new RealTime();
 
   SwarmNodeBuilder(Path directory) {
@@ -249,20 +252,25 @@ public final class SwarmNodeBuilder {
    * Docker's. With it, {@link SwarmNode#close()} hands tasks and leadership over, and a node that
    * returns gets its share of the tasks again.
    *
-   * <p>Give all managers the same value. While they differ, they log a warning and the swarm uses
-   * the longest.
+   * <p>For {@link #members(List) members} the default is 5 s. Give all managers the same value.
+   * While they differ, they log a warning and the swarm uses the longest.
    *
+   * @param time null for Docker's timing
    * @throws io.swarm4j.model.InvalidSpecException unless it is between 2 s and 10 min
    * @see ClusterSpec#failover
    */
-  public SwarmNodeBuilder failover(Duration time) {
-    FailoverTiming.check(Check.of("SwarmNode").present(time, "failover"), time).orThrow();
-    failover = time.truncatedTo(ChronoUnit.MILLIS);
+  public SwarmNodeBuilder failover(@Nullable Duration time) {
+    FailoverTiming.check(Check.of("SwarmNode"), time).orThrow();
+    failover = time == null ? null : time.truncatedTo(ChronoUnit.MILLIS);
+    failoverChosen = true;
     return this;
   }
 
   private @Nullable Duration failover() {
-    return failover != null ? failover : cluster.failover();
+    if (failoverChosen) {
+      return failover;
+    }
+    return cluster.failover() == null && members != null ? FAILOVER_OF_MEMBERS : cluster.failover();
   }
 
   private Duration electionTimeout() {

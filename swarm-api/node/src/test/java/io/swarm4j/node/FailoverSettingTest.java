@@ -106,6 +106,15 @@ class FailoverSettingTest {
   }
 
   @Test
+  void membersOfAClusterHaveFiveSecondsByDefault() {
+    SwarmNodeBuilder member =
+        nodes.builder("a").members(TestCluster.freeAddresses(3)).secret(TestCluster.SECRET);
+
+    assertThatThrownBy(member.electionTimeout(Duration.ofSeconds(1))::start)
+        .hasMessageContaining("failover of 5s");
+  }
+
+  @Test
   void aRestartIntroducesAndChangesIt() {
     try (SwarmNode plain = nodes.own(nodes.builder("a").start())) {
       plain.init();
@@ -129,7 +138,11 @@ class FailoverSettingTest {
         .hasMessageContainingAll("failover", "1999ms", "2s");
     assertThatThrownBy(
             () ->
-                nodes.builder("a").failover(Duration.ofSeconds(3)).electionTimeout(Duration.ofSeconds(1)).start())
+                nodes
+                    .builder("a")
+                    .failover(Duration.ofSeconds(3))
+                    .electionTimeout(Duration.ofSeconds(1))
+                    .start())
         .isInstanceOf(InvalidSpecException.class)
         .hasMessageContainingAll("electionTimeout", "1s", "250ms", "failover of 3s");
   }

@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -58,6 +59,7 @@ public final class TestCluster implements AutoCloseable {
         .builder("m" + member)
         .listen(addresses.get(member))
         .members(addresses)
+        .failover(Duration.ofSeconds(12)) // an election timeout of 1 s, for a busy machine
         .secret(SECRET);
   }
 

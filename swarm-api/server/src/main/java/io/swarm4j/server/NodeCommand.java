@@ -262,9 +262,7 @@ public class NodeCommand implements Callable<Integer> {
     if (entry != null && entry.join != null) {
       builder.managers(List.of(entry.join.get(1)));
     }
-    if (failover != null) {
-      builder.failover(failover);
-    }
+    builder.failover(failover); // without one, servers keep Docker's timing, also as members
     Consumer<SwarmNodeBuilder> members = members();
     if (members != null) {
       members.accept(builder);

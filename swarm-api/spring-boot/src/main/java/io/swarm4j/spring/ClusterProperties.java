@@ -1,5 +1,6 @@
 package io.swarm4j.spring;
 
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -18,7 +19,8 @@ record ClusterProperties(
     @DefaultValue List<String> acceptedSecrets,
     @Nullable String listen,
     @Nullable String advertise,
-    @Nullable String hostname) {
+    @Nullable String hostname,
+    @Nullable Duration failover) {
   static final String PREFIX = "swarm4j.cluster";
 
   /** Without the secrets. */

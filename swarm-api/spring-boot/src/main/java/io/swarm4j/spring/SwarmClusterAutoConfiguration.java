@@ -125,6 +125,9 @@ class SwarmClusterAutoConfiguration {
     if (cluster.hostname() != null) {
       builder.hostname(cluster.hostname());
     }
+    if (cluster.failover() != null) {
+      builder.failover(cluster.failover());
+    }
   }
 
   /** The cluster's swarm, which ends with the member. */

@@ -63,6 +63,7 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.members[1]=" + members.get(1),
         "swarm4j.cluster.members[2]=" + members.get(2),
         "swarm4j.cluster.secret=" + SECRET,
+        "swarm4j.cluster.failover=20s",
         "swarm4j.cluster.listen=" + members.get(index),
         "swarm4j.data-directory=" + root.resolve("member-" + index));
   }
@@ -92,6 +93,7 @@ class SwarmClusterAutoConfigurationTest {
             .doesNotHaveDuplicates();
         Node running = swarm.view().node(swarm.services().tasks("work").get(0).nodeId());
         assertThat(running.description().engineLabels()).containsEntry("tier", "app");
+        assertThat(swarm.view().cluster().spec().failover()).hasSeconds(20);
       }
     }
   }
