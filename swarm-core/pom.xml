@@ -20,6 +20,7 @@
     <!-- Records that have grown since a release, and how many components they had: see FormerFactories. -->
     <former.factories>
       io.swarm4j.model.ClusterSpec:18
+      io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.NodeDescription:11
     </former.factories>
   </properties>

@@ -46,6 +46,7 @@ module io.swarm4j.core {
       io.swarm4j.engine,
       io.swarm4j.node;
   exports io.swarm4j.store.codec to
+      io.swarm4j,
       io.swarm4j.node,
       io.swarm4j.raft;
   exports io.swarm4j.text.internal to

@@ -24,12 +24,45 @@ public interface Jobs {
    * @throws io.swarm4j.model.InvalidSpecException if the service is no job, or if parameters are
    *     unknown or missing
    * @throws io.swarm4j.model.ConflictException if another run has not ended and the job does not
-   *     allow two
+   *     allow one more
    */
   JobRun run(String job, Map<String, String> parameters);
 
   /** Asynchronous version of {@link #run}. */
   CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters);
+
+  /**
+   * Runs a job once and returns its {@linkplain #result result}, on any manager. A call waits for
+   * its turn if the job has as many runs as it may. It starts one run, also if the leader changes
+   * meanwhile; if the node of its task is lost, the task is repeated on another.
+   *
+   * @param parameters parameters by name, 4 KiB in all; their values are no templates
+   * @return the result; an empty string if the job has left none
+   * @throws io.swarm4j.model.InvalidSpecException as {@link #run} does
+   * @throws io.swarm4j.model.ConflictException if the run has failed, was cancelled or has passed
+   *     its deadline, with the error of its task
+   * @throws io.swarm4j.model.UnavailableException if the time is up. The run is then cancelled as
+   *     far as a leader can be reached, but may have done its work
+   */
+  default String call(String job, Map<String, String> parameters, Duration timeout) {
+    throw new UnsupportedOperationException("call");
+  }
+
+  /** Asynchronous version of {@link #call}. */
+  default CompletionStage<String> callAsync(
+      String job, Map<String, String> parameters, Duration timeout) {
+    throw new UnsupportedOperationException("callAsync");
+  }
+
+  /**
+   * What a run has {@linkplain io.swarm4j.agent.jvm.JvmTask#result answered}; of several tasks, the
+   * one in the first slot that has. Empty until then.
+   *
+   * @throws io.swarm4j.model.NotFoundException if the swarm no longer keeps the run
+   */
+  default Optional<String> result(String job, int iteration) {
+    throw new UnsupportedOperationException("result");
+  }
 
   /**
    * Stops a run with all its tasks. A run that has ended does not change.

@@ -508,6 +508,11 @@ public final class Swarm implements AutoCloseable {
       return this;
     }
 
+    /** Declares workers on every node. Their services exist when {@link #start} returns. */
+    public Builder declare(Workers declared) {
+      return declared.specs().isEmpty() ? this : addRuntime(declared);
+    }
+
     /** Source of time, threads and randomness; real time by default. */
     public Builder time(Time newTime) {
       time = newTime;

@@ -4,6 +4,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
@@ -201,8 +202,16 @@ public interface Container {
    * @param outOfMemory whether it was ended because it used too much memory
    * @param message error text, empty if there is none
    * @param reason why, as data; {@link Reason.Exited} if only the code tells
+   * @param result what it has answered; with one, a task of a job has completed even if it was
+   *     asked to stop. Null if there is none
    */
-  record Exit(int code, boolean outOfMemory, String message, Reason reason) {
+  record Exit(
+      int code, boolean outOfMemory, String message, Reason reason, @Nullable Payload result) {
+
+    /** An end without a result. */
+    public Exit(int code, boolean outOfMemory, String message, Reason reason) {
+      this(code, outOfMemory, message, reason, null);
+    }
 
     /** An end of which the code tells all that is known for sure. */
     public Exit(int code, boolean outOfMemory, String message) {

@@ -613,13 +613,36 @@ final class TaskRun {
     if (!gone && state.isAfter(status.state())) {
       status =
           redacted(
-              new TaskStatus(
-                  state, loop.now(), message, err, reason, status.container(), status.health()));
+              unlessAnswered(
+                  new TaskStatus(
+                      state,
+                      loop.now(),
+                      message,
+                      err,
+                      reason,
+                      status.container(),
+                      status.health())));
       agent.changed(this);
       if (state.isTerminal()) {
         over.complete(null);
       }
     }
+  }
+
+  /** A task of a job that has left a result has completed, whatever made it end. */
+  private TaskStatus unlessAnswered(TaskStatus next) {
+    Exit exit = container == null || !next.state().isTerminal() ? null : now(container.exit());
+    ContainerStatus ran = next.container();
+    if (exit == null
+        || exit.result() == null
+        || ran == null
+        || assignment == null
+        || !assignment.service().mode().isJob()) {
+      return next;
+    }
+    ContainerStatus answered = ran.ended(exit.code()).withResult(exit.result());
+    return new TaskStatus(
+        TaskState.COMPLETE, next.at(), "finished", "", exit.reason(), answered, next.health());
   }
 
   /** Runtimes and tasks quote what they were given, which must not leave this node. */
@@ -732,13 +755,14 @@ final class TaskRun {
               }
               report.add(
                   id,
-                  new TaskStatus(
-                      TaskState.SHUTDOWN,
-                      loop.now(),
-                      "shutdown",
-                      ShutdownReport.WHY,
-                      why,
-                      status.container()));
+                  unlessAnswered(
+                      new TaskStatus(
+                          TaskState.SHUTDOWN,
+                          loop.now(),
+                          "shutdown",
+                          ShutdownReport.WHY,
+                          why,
+                          status.container())));
             },
             loop);
   }

@@ -14,6 +14,8 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -63,7 +65,16 @@ final class AssignmentSource {
     JobRun run = job == null ? null : job.run(task.iteration());
     Map<String, String> parameters = new TreeMap<>(spec.effectiveJob().parameters());
     if (run != null) {
-      parameters.putAll(run.parameters());
+      boolean literal =
+          run.parameters().containsKey(JobVariables.CALL) || WorkerLabels.isWorker(spec);
+      run.parameters()
+          .forEach((name, value) -> parameters.put(name, literal ? noTemplate(value) : value));
+      if (WorkerLabels.isWorker(spec)) {
+        parameters.put(JobVariables.RUN, Integer.toString(run.iteration()));
+      }
+      if (WorkerLabels.isWorker(spec) && run.due() != null) {
+        parameters.put(JobVariables.DUE, run.due().toString());
+      }
     }
     if (parameters.isEmpty()) {
       return spec;
@@ -72,6 +83,11 @@ final class AssignmentSource {
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
     return spec.withTask(spec.task().withContainer(container.withEnv(env)));
+  }
+
+  /** The arguments of a call are data: they must not read the job's secrets. */
+  private static String noTemplate(String value) {
+    return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;
   }
 
   /**

@@ -3,6 +3,7 @@ package io.swarm4j.model;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *     variables
  * @param required names of parameters that every run needs
  * @param keepRuns how many runs to keep with their tasks; 0 for {@link #DEFAULT_KEEP}
+ * @param concurrentRuns how many runs may be active at the same time; 0 for one
  */
 @RecordBuilder
 public record JobPolicy(
@@ -29,7 +31,8 @@ public record JobPolicy(
     @Nullable Duration deadline,
     Map<String, String> parameters,
     Set<String> required,
-    int keepRuns)
+    int keepRuns,
+    @SinceLevel(3) int concurrentRuns)
     implements JobPolicyBuilder.With {
 
   /** Runs once, at once. */
@@ -38,14 +41,40 @@ public record JobPolicy(
   /** Default number of runs to keep. */
   public static final int DEFAULT_KEEP = 10;
 
+  /** The job is stored anew with all its runs whenever one of them begins or ends. */
+  private static final int MOST_CONCURRENT_RUNS = 256;
+
+  /** With one run at a time, unless its schedule allows more. */
+  public JobPolicy(
+      @Nullable JobSchedule schedule,
+      boolean onRequest,
+      @Nullable Duration deadline,
+      Map<String, String> parameters,
+      Set<String> required,
+      int keepRuns) {
+    this(schedule, onRequest, deadline, parameters, required, keepRuns, 0);
+  }
+
   public JobPolicy {
     parameters = Copies.map(parameters);
-    required = required == null ? Set.of() : Set.copyOf(required);
+    // In order, so that every JVM encodes the same policy alike.
+    required = required == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(required));
     keepRuns = keepRuns == 0 ? DEFAULT_KEEP : keepRuns;
     Check check = Check.of("JobPolicy");
     check
         .duration(deadline, "deadline")
         .that(keepRuns >= 1, "keepRuns", keepRuns, "1 or more, 0 for " + DEFAULT_KEEP)
+        .that(
+            concurrentRuns >= 0 && concurrentRuns <= MOST_CONCURRENT_RUNS,
+            "concurrentRuns",
+            concurrentRuns,
+            "1 to " + MOST_CONCURRENT_RUNS + ", or 0 for one")
+        .that(
+            concurrentRuns <= 1 || onRequest,
+            Fault.Code.CONTRADICTION,
+            "concurrentRuns",
+            concurrentRuns,
+            "several runs only with onRequest; a schedule has its concurrency")
         .that(
             schedule == null || !onRequest,
             Fault.Code.CONTRADICTION,

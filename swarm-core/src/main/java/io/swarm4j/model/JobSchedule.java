@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * When a job runs.
  *
- * @param cron the five fields of {@code crontab}; a nickname such as {@code @daily} is replaced by
- *     its fields
+ * @param cron the five fields of {@code crontab}, or the six of Spring, which begin with the
+ *     second; a nickname such as {@code @daily} is replaced by its fields
  * @param zone time zone of the expression, such as {@code Europe/Berlin}
  * @param missedRuns what happens to runs that were due while the swarm had no leader
  * @param concurrency what happens when a run is due before the last one has ended
@@ -33,7 +33,10 @@ public record JobSchedule(
     /** The old run is stopped. */
     REPLACE,
     /** Both run at the same time. */
-    ALLOW
+    ALLOW,
+    /** The new run waits for its turn; it is skipped only if 100 others wait. */
+    @SinceLevel(3)
+    QUEUE
   }
 
   private static final Map<String, String> NICKNAMES =
@@ -53,12 +56,13 @@ public record JobSchedule(
     zone = Copies.or(zone, "UTC");
     missedRuns = Copies.or(missedRuns, MissedRuns.SKIP);
     concurrency = Copies.or(concurrency, Concurrency.FORBID);
+    int fields = cron == null ? 0 : cron.trim().split("\\s+").length;
     Check.of("JobSchedule")
         .that(
-            cron != null && cron.trim().split("\\s+").length == 5,
+            fields == 5 || fields == 6,
             "cron",
             cron,
-            "five fields, minute hour day-of-month month day-of-week; or @hourly, @daily, @weekly, @monthly or @yearly")
+            "five fields, minute hour day-of-month month day-of-week; six with the second in front; or @hourly, @daily, @weekly, @monthly or @yearly")
         .that(
             zone != null && ZoneId.getAvailableZoneIds().contains(zone),
             "zone",

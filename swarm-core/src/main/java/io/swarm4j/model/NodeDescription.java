@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param images which images it can run; null if it did not say
  * @param hostSubnets what its host uses beside the swarm: routes, and networks of its engine; new
  *     networks keep clear of them
+ * @param declared the specs of the workers that it declares, encoded: they may need a higher
+ *     feature level than the swarm has
  */
 @RecordBuilder
 public record NodeDescription(
@@ -41,7 +43,8 @@ public record NodeDescription(
     int featureLevel,
     @Nullable Relay relay,
     @Nullable Images images,
-    List<Subnet> hostSubnets)
+    List<Subnet> hostSubnets,
+    List<Payload> declared)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -135,6 +138,7 @@ public record NodeDescription(
         featureLevel,
         relay,
         null,
+        List.of(),
         List.of());
   }
 
@@ -145,6 +149,7 @@ public record NodeDescription(
     engineVersion = Copies.or(engineVersion, "");
     engineLabels = Copies.map(engineLabels);
     plugins = Copies.list(plugins);
+    declared = Copies.list(declared);
     stuckRemovals = Copies.list(stuckRemovals);
     hostSubnets = Copies.list(hostSubnets);
     trouble = Copies.or(trouble, "");

@@ -110,6 +110,13 @@ public record ServiceSpec(
         "job.schedule.concurrency",
         JobSchedule.Concurrency.ALLOW,
         "FORBID or REPLACE on a global job: a node runs one task of it at a time");
+    int runs = job == null ? 0 : job.concurrentRuns();
+    check.that(
+        !(mode instanceof ServiceMode.GlobalJob) || runs <= 1,
+        Fault.Code.CONTRADICTION,
+        "job.concurrentRuns",
+        runs,
+        "1 on a global job: a node runs one task of it at a time");
     check
         .that(
             !isFenced(disconnect) || stopsFirst(update),

@@ -105,6 +105,8 @@ public record TaskStatus(
    * @param address address at which its node reaches it, where that is none of the task's
    *     attachments; null otherwise
    * @param payloads versions of secrets and configs that it has in place
+   * @param result what its code has answered, see {@code JvmTask.result}; null unless it has
+   *     completed with one
    */
   public record ContainerStatus(
       String id,
@@ -112,10 +114,27 @@ public record TaskStatus(
       @Nullable Integer exitCode,
       List<Integer> exposedPorts,
       @Nullable Ip address,
-      List<PayloadVersion> payloads) {
+      List<PayloadVersion> payloads,
+      @Nullable Payload result) {
     public ContainerStatus {
       exposedPorts = Copies.list(exposedPorts);
       payloads = Copies.list(payloads);
+    }
+
+    /** One without a result. */
+    public ContainerStatus(
+        String id,
+        long pid,
+        @Nullable Integer exitCode,
+        List<Integer> exposedPorts,
+        @Nullable Ip address,
+        List<PayloadVersion> payloads) {
+      this(id, pid, exitCode, exposedPorts, address, payloads, null);
+    }
+
+    /** The same with another result, or none. */
+    public ContainerStatus withResult(@Nullable Payload answer) {
+      return new ContainerStatus(id, pid, exitCode, exposedPorts, address, payloads, answer);
     }
 
     /** Of what is reached at the task's attachments. */
@@ -141,12 +160,12 @@ public record TaskStatus(
 
     /** The same with another exit code; null while it runs. */
     public ContainerStatus withExitCode(@Nullable Integer code) {
-      return new ContainerStatus(id, pid, code, exposedPorts, address, payloads);
+      return new ContainerStatus(id, pid, code, exposedPorts, address, payloads, result);
     }
 
     /** The same at another address; null for the task's attachments. */
     public ContainerStatus withAddress(@Nullable Ip newAddress) {
-      return new ContainerStatus(id, pid, exitCode, exposedPorts, newAddress, payloads);
+      return new ContainerStatus(id, pid, exitCode, exposedPorts, newAddress, payloads, result);
     }
 
     /** The same that also listens on {@code port}. */
@@ -156,12 +175,12 @@ public record TaskStatus(
       }
       List<Integer> ports = new ArrayList<>(exposedPorts);
       ports.add(port);
-      return new ContainerStatus(id, pid, exitCode, ports, address, payloads);
+      return new ContainerStatus(id, pid, exitCode, ports, address, payloads, result);
     }
 
     /** The same with other versions of secrets and configs. */
     public ContainerStatus withPayloads(List<PayloadVersion> inPlace) {
-      return new ContainerStatus(id, pid, exitCode, exposedPorts, address, inPlace);
+      return new ContainerStatus(id, pid, exitCode, exposedPorts, address, inPlace, result);
     }
   }
 }

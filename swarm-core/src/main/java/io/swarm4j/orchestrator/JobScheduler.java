@@ -73,7 +73,10 @@ public final class JobScheduler implements Reconciler {
 
   private static Service fromNowOn(Transaction tx, Service service) {
     JobStatus status = JobWrites.status(tx, service);
-    return tx.put(service.withJob(status.withSchedule(tx.now(), List.of())));
+    JobSchedule schedule = service.spec().effectiveJob().schedule();
+    boolean queues = schedule != null && schedule.concurrency() == Concurrency.QUEUE;
+    return tx.put(
+        service.withJob(status.withSchedule(tx.now(), queues ? status.waiting() : List.of())));
   }
 
   private void look(Transaction tx, Service service) {
@@ -160,10 +163,14 @@ public final class JobScheduler implements Reconciler {
     if (JobWrites.mayStart(service)) {
       return JobWrites.start(tx, service, due, Map.of());
     }
-    if (onTime) {
+    boolean queues = schedule.concurrency() == Concurrency.QUEUE;
+    if (onTime && !queues) {
       return JobWrites.skip(tx, service, due, "another run has not ended");
     }
     JobStatus status = JobWrites.status(tx, service);
+    if (queues && status.waiting().size() >= MOST_MISSED) {
+      return JobWrites.skip(tx, service, due, MOST_MISSED + " earlier runs wait for their turn");
+    }
     List<Instant> waiting = new ArrayList<>(status.waiting());
     waiting.add(due);
     return tx.put(service.withJob(status.withSchedule(status.scheduledUpTo(), waiting)));

@@ -7,14 +7,18 @@ import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The ways in which runs of a job begin and end. */
@@ -30,8 +34,10 @@ public final class JobWrites {
   /** Whether another run may begin beside the active ones. */
   public static boolean mayStart(Service service) {
     return service.job() == null
-        || service.job().active().isEmpty()
-        || concurrency(service) != Concurrency.FORBID;
+        || service.job().active().size()
+            < Math.max(1, service.spec().effectiveJob().concurrentRuns())
+        || concurrency(service) == Concurrency.REPLACE
+        || concurrency(service) == Concurrency.ALLOW;
   }
 
   private static Concurrency concurrency(Service service) {
@@ -58,7 +64,7 @@ public final class JobWrites {
         new JobRun(
             status.iteration() + 1,
             present.specVersion(),
-            freeSlots(present, status),
+            freeSlots(tx, present, status),
             due,
             tx.now(),
             null,
@@ -70,26 +76,34 @@ public final class JobWrites {
   }
 
   /** The first number of a row of slots that no other run uses. */
-  private static int freeSlots(Service service, JobStatus status) {
+  private static int freeSlots(Transaction tx, Service service, JobStatus status) {
     if (!(service.spec().mode() instanceof ServiceMode.ReplicatedJob mode)) {
       return 0;
     }
     Set<Integer> taken = new HashSet<>();
     status.active().forEach(run -> taken.add(run.firstSlot()));
     int first = 0;
-    while (taken.contains(first)) {
+    while (taken.contains(first) || isStillUsed(tx, service, first)) {
       first += mode.totalCompletions();
     }
     return first;
   }
 
+  /** Of runs that may overlap, none needs to wait until a cancelled one has left its slot. */
+  private static boolean isStillUsed(Transaction tx, Service service, int slot) {
+    return service.spec().effectiveJob().concurrentRuns() > 1
+        && !PendingStarts.endingIn(tx, service.id(), new SlotKey.Numbered(slot)).isEmpty();
+  }
+
   /** Forgets the oldest runs that are over, with their tasks. */
   private static List<JobRun> kept(Transaction tx, Service service, List<JobRun> runs) {
-    int limit = service.spec().effectiveJob().keepRuns();
+    JobPolicy policy = service.spec().effectiveJob();
+    int limit = policy.keepRuns();
+    Set<JobRun> endedLast = policy.concurrentRuns() > 1 ? endedLast(runs, policy) : null;
     List<JobRun> kept = new ArrayList<>();
     Set<Integer> forgotten = new HashSet<>();
     for (JobRun run : runs) {
-      if (kept.size() < limit || run.isActive()) {
+      if (run.isActive() || (endedLast == null ? kept.size() < limit : endedLast.contains(run))) {
         kept.add(run);
       } else if (run.state() != JobRun.State.SKIPPED) {
         forgotten.add(run.iteration());
@@ -103,6 +117,19 @@ public final class JobWrites {
       }
     }
     return kept;
+  }
+
+  /**
+   * Runs that overlap are kept by their end, and never fewer than may end at once: a caller has to
+   * see the end of a long run, however many short ones began after it.
+   */
+  private static Set<JobRun> endedLast(List<JobRun> runs, JobPolicy policy) {
+    return runs.stream()
+        .filter(run -> run.endedAt() != null)
+        .sorted(
+            Comparator.comparing((JobRun run) -> Objects.requireNonNull(run.endedAt())).reversed())
+        .limit(Math.max(policy.keepRuns(), policy.concurrentRuns()))
+        .collect(Collectors.toSet());
   }
 
   /** Notes that a due time passed without a run. */

@@ -11,6 +11,7 @@ import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,7 +37,7 @@ final class PendingStarts {
   private static final Duration TIME_TO_KILL = Duration.ofMinutes(1);
 
   private final Map<TaskId, Start> starts = new LinkedHashMap<>();
-  private final Map<TaskId, Start> byPredecessor = new LinkedHashMap<>();
+  private final Map<TaskId, Set<Start>> byPredecessor = new LinkedHashMap<>();
 
   /** Predecessors that were not told to end yet. */
   private final Set<TaskId> living = new HashSet<>();
@@ -103,7 +104,16 @@ final class PendingStarts {
 
   /** What a task waits for, which is none of its business any more; null if it does not wait. */
   @Nullable Start take(TaskId task) {
-    return starts.remove(task);
+    Start start = starts.remove(task);
+    if (start != null) {
+      for (TaskId predecessor : start.predecessors) {
+        Set<Start> waiting = byPredecessor.get(predecessor);
+        if (waiting != null && waiting.remove(start) && waiting.isEmpty()) {
+          byPredecessor.remove(predecessor);
+        }
+      }
+    }
+    return start;
   }
 
   /**
@@ -141,7 +151,10 @@ final class PendingStarts {
     return ending;
   }
 
-  /** A fence also holds when its service is removed and created again: what remains of the slot. */
+  /**
+   * A fence also holds when its service is removed and created again: what remains of the slot. The
+   * slots of a worker of another kind, or with another number of shards, all count as the same.
+   */
   static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
     Service service = tx.service(id);
     if (service == null || !service.spec().isFenced()) {
@@ -149,9 +162,19 @@ final class PendingStarts {
     }
     return tx.services().stream()
         .filter(other -> other.isRemoved() && other.name().equalsIgnoreCase(service.name()))
-        .flatMap(other -> tx.tasksIn(other.id(), slot).stream())
+        .map(
+            other ->
+                hasSameSlots(other, service)
+                    ? tx.tasksIn(other.id(), slot)
+                    : tx.tasksOf(other.id()))
+        .flatMap(List::stream)
         .filter(task -> mustBeAwaited(tx, task))
         .toList();
+  }
+
+  private static boolean hasSameSlots(Service one, Service other) {
+    return Objects.equals(
+        one.spec().labels().get(WorkerLabels.KIND), other.spec().labels().get(WorkerLabels.KIND));
   }
 
   /** Whether a task may still run where that matters to the next of its slot. */
@@ -217,7 +240,9 @@ final class PendingStarts {
   void arm(TaskId task, Set<TaskId> awaited, Instant due, Reason delay) {
     Start start = new Start(task, awaited, due, delay);
     starts.put(task, start);
-    awaited.forEach(predecessor -> byPredecessor.put(predecessor, start));
+    awaited.forEach(
+        predecessor ->
+            byPredecessor.computeIfAbsent(predecessor, id -> new LinkedHashSet<>(2)).add(start));
     Duration remaining = Duration.between(control.now(), due);
     if (remaining.isNegative() || remaining.isZero()) {
       start.delayPassed = true;
@@ -255,8 +280,8 @@ final class PendingStarts {
   }
 
   private boolean isAwaitedThere(Transaction tx, Task old) {
-    Start start = byPredecessor.get(old.id());
-    return start != null && holdsRoomOf(old, tx.task(start.task));
+    return byPredecessor.getOrDefault(old.id(), Set.of()).stream()
+        .anyMatch(start -> holdsRoomOf(old, tx.task(start.task)));
   }
 
   /** Gives the node of a fenced task that is out of reach the time to end it by itself. */
@@ -348,8 +373,8 @@ final class PendingStarts {
   /** A task has ended, or counts as ended. */
   void ended(TaskId predecessor, Transaction tx) {
     living.remove(predecessor);
-    Start start = byPredecessor.remove(predecessor);
-    if (start != null) {
+    for (Start start :
+        Objects.requireNonNullElse(byPredecessor.remove(predecessor), Set.<Start>of())) {
       start.predecessors.remove(predecessor);
       if (start.mayGo()) {
         release(start, tx);
@@ -368,9 +393,6 @@ final class PendingStarts {
 
   /** A task is wanted no more. */
   void forget(TaskId task) {
-    Start start = starts.remove(task);
-    if (start != null) {
-      start.predecessors.forEach(predecessor -> byPredecessor.remove(predecessor, start));
-    }
+    take(task);
   }
 }

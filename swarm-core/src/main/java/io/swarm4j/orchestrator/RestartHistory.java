@@ -82,11 +82,12 @@ final class RestartHistory {
     quickFailures = stable || !endedByItself(old) ? 0 : quickFailures + 1;
   }
 
-  /** Whether a task has completed or failed, rather than been told to end. */
+  /** Whether a task has completed or failed, rather than been ended by or for its node. */
   static boolean endedByItself(Task task) {
     return task.state().isTerminal()
         && task.state() != TaskState.SHUTDOWN
-        && task.state() != TaskState.ORPHANED;
+        && task.state() != TaskState.ORPHANED
+        && !(task.state() == TaskState.FAILED && LostNodes.isCutOff(task));
   }
 
   /** Quick failures in a row. */

@@ -1,5 +1,6 @@
 package io.swarm4j.sim;
 
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
@@ -130,10 +131,12 @@ final class JobsAreCounted implements Invariant {
     int oldActive = old == null ? 0 : old.active().size();
     int oldRuns = old == null ? 0 : old.runs().size();
     List<JobRun> active = status.active();
-    if (active.size() > Math.max(1, oldActive) && !mayOverlap(service)) {
+    JobPolicy policy = service.spec().effectiveJob();
+    int allowed = Math.max(1, policy.concurrentRuns());
+    if (active.size() > Math.max(allowed, oldActive) && !mayOverlap(service)) {
       breach.accept(active.size() + " runs of " + service.name() + " are active at once");
     }
-    int keep = service.spec().effectiveJob().keepRuns() + active.size();
+    int keep = Math.max(policy.keepRuns(), allowed) + active.size();
     if (status.runs().size() > Math.max(keep, oldRuns)) {
       breach.accept(service.name() + " keeps " + status.runs().size() + " runs of " + keep);
     }

@@ -47,7 +47,8 @@ final class ExtensionReader {
           "deadline",
           "parameters",
           "required",
-          "keep_runs");
+          "keep_runs",
+          "concurrent_runs");
   private static final Map<String, ChangePolicy> CHANGES =
       Map.of(
           "none", ChangePolicy.NONE,
@@ -65,7 +66,8 @@ final class ExtensionReader {
       Map.of(
           "forbid", Concurrency.FORBID,
           "replace", Concurrency.REPLACE,
-          "allow", Concurrency.ALLOW);
+          "allow", Concurrency.ALLOW,
+          "queue", Concurrency.QUEUE);
   private static final Map<String, Survivor> SURVIVORS =
       Map.of("replacement", Survivor.REPLACEMENT, "original", Survivor.ORIGINAL);
 
@@ -135,6 +137,8 @@ final class ExtensionReader {
             .required(new LinkedHashSet<>(fields.texts("required")));
     fields.ifPresent("deadline", Value::duration, builder::deadline);
     fields.ifPresent("keep_runs", value -> value.count(Integer.MAX_VALUE), builder::keepRuns);
+    fields.ifPresent(
+        "concurrent_runs", value -> value.count(Integer.MAX_VALUE), builder::concurrentRuns);
     JobSchedule schedule = schedule(fields);
     if (schedule != null) {
       builder.schedule(schedule);
@@ -143,7 +147,8 @@ final class ExtensionReader {
         Origins.at(section)
             .put("onRequest", fields, "on_request")
             .put("required", fields, "required")
-            .put("keepRuns", fields, "keep_runs");
+            .put("keepRuns", fields, "keep_runs")
+            .put("concurrentRuns", fields, "concurrent_runs");
     return section.reading().build(origins, builder::build);
   }
 

@@ -135,6 +135,7 @@ services:
         parameters: {target: all}
         required: []
         keep_runs: 5
+        concurrent_runs: 0
   db:
     image: postgres:16
     networks: [back]

@@ -2,6 +2,7 @@ package io.swarm4j.node;
 
 import io.swarm4j.Program;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.Workers;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.formation.internal.MemberList;
@@ -199,6 +200,11 @@ public final class SwarmNodeBuilder {
   public SwarmNodeBuilder image(String image, Program program) {
     programs.add(image, program);
     return this;
+  }
+
+  /** Declares workers, which the swarm shares out among the nodes that declare them. */
+  public SwarmNodeBuilder declare(Workers workers) {
+    return workers.specs().isEmpty() ? this : addRuntime(workers);
   }
 
   /** The images of the in-JVM runtime. */

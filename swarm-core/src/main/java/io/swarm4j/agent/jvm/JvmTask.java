@@ -239,6 +239,17 @@ public interface JvmTask {
    */
   void exit(int code);
 
+  /**
+   * Sets the result of a job's task, which {@code Jobs.call} returns. It counts if the task then
+   * exits with 0, and says that the work is done: the task is not repeated, even if it had been
+   * asked to stop.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if it has more than 16 KiB in UTF-8
+   */
+  default void result(String result) {
+    throw new UnsupportedOperationException("only the code of a task has a result");
+  }
+
   /** Serves one connection, which is closed when it returns. */
   @FunctionalInterface
   interface ConnectionHandler {

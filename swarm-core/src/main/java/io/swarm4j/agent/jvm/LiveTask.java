@@ -8,6 +8,8 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.TaskId;
@@ -47,6 +49,9 @@ final class LiveTask implements JvmTask {
   private static final int TERMINATED = 143;
   private static final int KILLED = 137;
 
+  /** Every manager stores the result for as long as it keeps the run. */
+  private static final int MOST_RESULT_BYTES = 16 * 1024;
+
   /** Signals that end a program unless it minds them. */
   private static final Set<String> ENDING = Set.of("INT", "QUIT", "TERM");
 
@@ -78,6 +83,7 @@ final class LiveTask implements JvmTask {
   private final Teardown teardown;
   private @Nullable Thread main;
   private @Nullable Exit outcome;
+  private @Nullable Payload result;
   private String unhealthy = "";
   private boolean stopping;
   private boolean awaitsStop;
@@ -151,8 +157,10 @@ final class LiveTask implements JvmTask {
   }
 
   /** Sets the outcome and begins the teardown, unless that has happened before. */
-  private void decide(Exit exit) {
+  private void decide(Exit plain) {
+    Exit exit;
     synchronized (lock) {
+      exit = plain.code() == 0 ? new Exit(0, false, "", plain.reason(), result) : plain;
       stopping = true;
       lock.notifyAll();
       if (outcome != null) {
@@ -567,6 +575,21 @@ final class LiveTask implements JvmTask {
   public void unhealthy(String why) {
     synchronized (lock) {
       unhealthy = why;
+    }
+  }
+
+  @Override
+  public void result(String text) {
+    Payload answer = Payload.of(text);
+    Check.of("JvmTask")
+        .that(
+            answer.size() <= MOST_RESULT_BYTES,
+            "result",
+            answer.size() + " bytes",
+            "at most " + MOST_RESULT_BYTES + " bytes; store more elsewhere, and return its address")
+        .orThrow();
+    synchronized (lock) {
+      result = answer;
     }
   }
 

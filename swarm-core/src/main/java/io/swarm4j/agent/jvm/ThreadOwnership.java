@@ -1,5 +1,6 @@
 package io.swarm4j.agent.jvm;
 
+import io.swarm4j.agent.internal.CodeAdapter;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -39,7 +40,7 @@ final class ThreadOwnership {
   ThreadOwnership(Collection<?> entryPoints) {
     domains =
         entryPoints.stream()
-            .map(code -> domain(code.getClass().getName()))
+            .map(code -> domain(CodeAdapter.originOf(code).getName()))
             .collect(Collectors.toUnmodifiableSet());
   }
 

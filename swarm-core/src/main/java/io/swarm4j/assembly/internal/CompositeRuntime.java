@@ -60,6 +60,7 @@ public final class CompositeRuntime implements Runtime {
             .toList();
     return main.withEngineLabels(labels)
         .withImages(new Images(registered, pulling.isPresent()))
+        .withDeclared(all.stream().flatMap(each -> each.declared().stream()).toList())
         .withStuckRemovals(all.stream().flatMap(each -> each.stuckRemovals().stream()).toList())
         .withTrouble(
             String.join(

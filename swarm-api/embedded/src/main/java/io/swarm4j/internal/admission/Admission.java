@@ -78,6 +78,7 @@ public final class Admission {
 
   /** Refuses a service that must not be created. */
   public void newService(ServiceSpec spec) {
+    WorkerCheck.keeps(null, spec);
     Service taken = state.serviceNamed(spec.name());
     if (taken != null) {
       throw new ConflictException(
@@ -89,6 +90,7 @@ public final class Admission {
 
   /** Refuses a spec that a service must not get. */
   public void changedService(Service service, ServiceSpec spec) {
+    WorkerCheck.keeps(service.spec(), spec);
     references(spec, service.id())
         .that(
             spec.name().equals(service.name()),
@@ -104,6 +106,15 @@ public final class Admission {
             service.spec().mode().getClass().getSimpleName()
                 + ": service mode change is not allowed")
         .orThrow();
+  }
+
+  /**
+   * Refuses what nodes declare, if no service may have it.
+   *
+   * @param present the worker that it is to change or replace; null if there is none
+   */
+  public void declaredService(@Nullable Service present, ServiceSpec spec) {
+    references(spec, present == null ? null : present.id()).orThrow();
   }
 
   private Check references(ServiceSpec spec, @Nullable ServiceId self) {

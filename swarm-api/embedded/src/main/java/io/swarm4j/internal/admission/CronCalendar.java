@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.zone.ZoneOffsetTransition;
 import java.time.zone.ZoneRules;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +68,8 @@ public enum CronCalendar implements JobCalendar {
 
   /** Whether a job runs whenever the clock shows a matching time, however the clock is changed. */
   private static boolean runsAtIntervals(JobSchedule schedule) {
-    String[] fields = schedule.cron().trim().split("\\s+", 3);
-    return fields[0].startsWith("*") || fields[1].startsWith("*");
+    String[] fields = schedule.cron().trim().split("\\s+");
+    return Stream.of(fields).limit(fields.length - 3).anyMatch(time -> time.startsWith("*"));
   }
 
   /** The first instant after another at which the clock shows a matching time. */
@@ -111,13 +112,13 @@ public enum CronCalendar implements JobCalendar {
   }
 
   /** What is wrong with an expression in a swarm of a feature level; empty if nothing is. */
-  static List<Fault> faults(JobSchedule schedule, int featureLevel) {
+  public static List<Fault> faults(JobSchedule schedule, int featureLevel) {
     try {
       return new CronExpression(schedule.cron()).needsLevel3() && featureLevel < 3
           ? fault(
               Fault.Code.UNSUPPORTED,
               schedule,
-              "numbers, rising ranges and steps within a field's range, which managers of 0.2.0"
+              "five fields with numbers, rising ranges and steps within a field's range, which managers of 0.2.0"
                   + " can read, too; or finish the upgrade first")
           : List.of();
     } catch (IllegalArgumentException malformed) {
@@ -125,7 +126,7 @@ public enum CronCalendar implements JobCalendar {
           Fault.Code.INVALID,
           schedule,
           malformed.getMessage()
-              + "; the fields are minute hour day-of-month month day-of-week, as in 30 2 * * 1-5");
+              + "; the fields are minute hour day-of-month month day-of-week, as in 30 2 * * 1-5, or these with the second in front");
     }
   }
 

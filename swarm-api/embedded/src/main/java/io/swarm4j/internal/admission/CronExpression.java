@@ -6,8 +6,10 @@ import java.time.LocalDateTime;
 import java.time.Month;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Beyond {@code crontab}, it reads what earlier versions accepted and may have stored: {@code
  * 5/20} and {@code /20}, which run to the end of the field, and alternatives as in {@code 0|30 9|12
  * * * *}, which is 9:00 and 12:30.
+ *
+ * <p>Six fields are read as Spring reads them: the first is the second, a date must match both day
+ * fields, the week begins on Monday, and there are {@code ?} and the {@link RelativeDays}.
  */
 final class CronExpression {
   /** The longest wait for a date that exists: 29 February on a given weekday, across 2100. */
@@ -27,6 +32,7 @@ final class CronExpression {
   private static final int SUNDAY = 7;
 
   private enum Field {
+    SECOND("second", 0, 59),
     MINUTE("minute", 0, 59),
     HOUR("hour", 0, 23),
     DAY("day of the month", 1, 31),
@@ -50,12 +56,21 @@ final class CronExpression {
    * @param bothDays whether a date must match both day fields, or one of them
    */
   private record Times(
-      long minutes, long hours, long days, long months, long weekdays, boolean bothDays) {
+      long seconds,
+      long minutes,
+      long hours,
+      Values days,
+      long months,
+      Values weekdays,
+      boolean bothDays) {
 
     boolean matches(LocalDate date) {
-      boolean day = has(days, date.getDayOfMonth());
+      boolean day = has(days.bits, date.getDayOfMonth()) || days.relate(date);
       int weekday = date.getDayOfWeek().getValue();
-      boolean inWeek = has(weekdays, weekday) || has(weekdays, weekday % SUNDAY);
+      boolean inWeek =
+          has(weekdays.bits, weekday)
+              || has(weekdays.bits, weekday % SUNDAY)
+              || weekdays.relate(date);
       return bothDays ? day && inWeek : day || inWeek;
     }
 
@@ -65,13 +80,18 @@ final class CronExpression {
       while (Math.abs(time.getYear() - start.getYear()) <= SEARCHED_YEARS) {
         if (!has(months, time.getMonthValue())) {
           time =
-              leave(time.withDayOfMonth(1).withHour(0).withMinute(0), ChronoUnit.MONTHS, direction);
+              leave(
+                  time.toLocalDate().withDayOfMonth(1).atStartOfDay(),
+                  ChronoUnit.MONTHS,
+                  direction);
         } else if (!matches(time.toLocalDate())) {
-          time = leave(time.withHour(0).withMinute(0), ChronoUnit.DAYS, direction);
+          time = leave(time, ChronoUnit.DAYS, direction);
         } else if (!has(hours, time.getHour())) {
-          time = leave(time.withMinute(0), ChronoUnit.HOURS, direction);
+          time = leave(time, ChronoUnit.HOURS, direction);
         } else if (!has(minutes, time.getMinute())) {
-          time = time.plusMinutes(direction);
+          time = leave(time, ChronoUnit.MINUTES, direction);
+        } else if (!has(seconds, time.getSecond())) {
+          time = time.plusSeconds(direction);
         } else {
           return time;
         }
@@ -79,8 +99,9 @@ final class CronExpression {
       return null;
     }
 
-    private static LocalDateTime leave(LocalDateTime start, ChronoUnit unit, int direction) {
-      return direction > 0 ? start.plus(1, unit) : start.minusMinutes(1);
+    private static LocalDateTime leave(LocalDateTime time, ChronoUnit unit, int direction) {
+      LocalDateTime start = unit == ChronoUnit.MONTHS ? time : time.truncatedTo(unit);
+      return direction > 0 ? start.plus(1, unit) : start.minusSeconds(1);
     }
 
     private static boolean has(long values, int value) {
@@ -88,45 +109,51 @@ final class CronExpression {
     }
   }
 
-  private record Values(long bits, boolean beginsWithStar) {}
+  private record Values(long bits, boolean beginsWithStar, Set<RelativeDays> relative) {
+    boolean relate(LocalDate date) {
+      return !relative.isEmpty() && relative.stream().anyMatch(days -> days.contain(date));
+    }
+  }
 
+  private final boolean sixFields;
   private final List<Times> alternatives;
   private boolean needsLevel3;
 
   /**
-   * Reads five fields.
+   * Reads five or six fields.
    *
    * @throws IllegalArgumentException with what was expected of the entry that is wrong
    */
   CronExpression(String cron) {
-    String[] texts = cron.trim().split("\\s+");
+    sixFields = cron.trim().split("\\s+").length == Field.values().length;
+    needsLevel3 = sixFields;
+    String[] texts = ((sixFields ? "" : "0 ") + cron.trim()).split("\\s+");
     int count = Stream.of(texts).mapToInt(text -> text.split("\\|", -1).length).max().orElseThrow();
-    List<Values> minutes = alternatives(Field.MINUTE, texts[0], count);
-    List<Values> hours = alternatives(Field.HOUR, texts[1], count);
-    List<Values> days = alternatives(Field.DAY, texts[2], count);
-    List<Values> months = alternatives(Field.MONTH, texts[3], count);
-    List<Values> weekdays = alternatives(Field.WEEKDAY, texts[4], count);
+    List<Values> seconds = alternatives(Field.SECOND, texts[0], count);
+    List<Values> minutes = alternatives(Field.MINUTE, texts[1], count);
+    List<Values> hours = alternatives(Field.HOUR, texts[2], count);
+    List<Values> days = alternatives(Field.DAY, texts[3], count);
+    List<Values> months = alternatives(Field.MONTH, texts[4], count);
+    List<Values> weekdays = alternatives(Field.WEEKDAY, texts[5], count);
     alternatives =
         IntStream.range(0, count)
             .mapToObj(
                 i ->
                     new Times(
+                        seconds.get(i).bits,
                         minutes.get(i).bits,
                         hours.get(i).bits,
-                        days.get(i).bits,
+                        days.get(i),
                         months.get(i).bits,
-                        weekdays.get(i).bits,
-                        days.get(i).beginsWithStar || weekdays.get(i).beginsWithStar))
+                        weekdays.get(i),
+                        sixFields || days.get(i).beginsWithStar || weekdays.get(i).beginsWithStar))
             .distinct()
             .toList();
   }
 
   /** The values of a field in each of {@code count} alternatives. */
   private List<Values> alternatives(Field field, String text, int count) {
-    List<Values> all =
-        Stream.of(text.split("\\|", -1))
-            .map(each -> new Values(list(field, each), each.startsWith("*")))
-            .toList();
+    List<Values> all = Stream.of(text.split("\\|", -1)).map(each -> list(field, each)).toList();
     if (all.size() != 1 && all.size() != count) {
       throw new IllegalArgumentException("commas between the entries of the " + field.label);
     }
@@ -135,7 +162,8 @@ final class CronExpression {
 
   /** The number of entries in all lists of an expression, without reading them. */
   static int entries(String cron) {
-    return Field.values().length + (int) cron.chars().filter(c -> c == ',' || c == '|').count();
+    return cron.trim().split("\\s+").length
+        + (int) cron.chars().filter(c -> c == ',' || c == '|').count();
   }
 
   /** Whether it has a form that managers of 0.2.0 cannot read. */
@@ -143,14 +171,14 @@ final class CronExpression {
     return needsLevel3;
   }
 
-  /** The first matching minute after a time; null if there is none, as for 31 February. */
+  /** The first matching second after a time; null if there is none, as for 31 February. */
   @Nullable LocalDateTime after(LocalDateTime time) {
-    return search(time.truncatedTo(ChronoUnit.MINUTES).plusMinutes(1), 1);
+    return search(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), 1);
   }
 
-  /** The last matching minute before a time; null if there is none. */
+  /** The last matching second before a time; null if there is none. */
   @Nullable LocalDateTime before(LocalDateTime time) {
-    return search(time.minusNanos(1).truncatedTo(ChronoUnit.MINUTES), -1);
+    return search(time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS), -1);
   }
 
   private @Nullable LocalDateTime search(LocalDateTime start, int direction) {
@@ -164,12 +192,51 @@ final class CronExpression {
     return nearest;
   }
 
-  private long list(Field field, String list) {
+  private Values list(Field field, String list) {
+    boolean ofDays = sixFields && (field == Field.DAY || field == Field.WEEKDAY);
     long values = 0;
+    Set<RelativeDays> relative = new LinkedHashSet<>();
     for (String entry : list.split(",", -1)) {
-      values |= entry(field, entry);
+      RelativeDays days = ofDays ? relative(field, entry) : null;
+      if (days != null) {
+        relative.add(days);
+      } else {
+        values |= entry(field, ofDays && entry.equals("?") ? "*" : entry);
+      }
     }
-    return values;
+    return new Values(values, list.startsWith("*"), relative);
+  }
+
+  /** Null if an entry is none with {@code L}, {@code W} or {@code #}. */
+  private @Nullable RelativeDays relative(Field field, String entry) {
+    String text = entry.toUpperCase(Locale.ROOT);
+    String stem = text.substring(0, Math.max(0, text.length() - 1));
+    if (field == Field.DAY) {
+      if (text.equals("L") || text.startsWith("L-")) {
+        return new RelativeDays.BeforeLast(
+            text.equals("L") ? 0 : count(text.substring(2), field.most - 1, field, entry));
+      }
+      if (text.equals("LW")) {
+        return new RelativeDays.WorkdayNear(Integer.MAX_VALUE);
+      }
+      return text.endsWith("W") ? new RelativeDays.WorkdayNear(value(field, stem, entry)) : null;
+    }
+    int hash = text.indexOf('#');
+    if (hash < 0 && !text.endsWith("L")) {
+      return null;
+    }
+    int day = value(field, hash < 0 ? stem : text.substring(0, hash), entry);
+    return new RelativeDays.InMonth(
+        DayOfWeek.of(day == 0 ? SUNDAY : day),
+        hash < 0 ? -1 : count(text.substring(hash + 1), 5, field, entry));
+  }
+
+  private static int count(String text, int most, Field field, String entry) {
+    int count = number(text);
+    if (count < 1 || count > most) {
+      throw wrong("a count from 1 to " + most, field, entry);
+    }
+    return count;
   }
 
   private long entry(Field field, String entry) {
@@ -181,7 +248,7 @@ final class CronExpression {
     }
     needsLevel3 |= step > field.most;
     int dash = range.indexOf('-');
-    int from = field.least;
+    int from = sixFields && field == Field.WEEKDAY ? 1 : field.least;
     int to = field.most;
     if (dash >= 0) {
       from = value(field, range.substring(0, dash), entry);
@@ -201,7 +268,13 @@ final class CronExpression {
       to = from;
     } else if (!range.isEmpty() && !range.equals("*")) {
       int start = value(field, range, entry);
-      from = field == Field.WEEKDAY ? start % SUNDAY : start;
+      if (field != Field.WEEKDAY) {
+        from = start;
+      } else if (sixFields) { // only the number 0 is the Sunday before the week
+        from = start == 0 && Character.isLetter(range.charAt(0)) ? SUNDAY : start;
+      } else {
+        from = start % SUNDAY;
+      }
     }
     long values = 0;
     for (int value = from; value <= to; value += step) {

@@ -39,22 +39,47 @@ public record JobsApi(Host host) implements Jobs {
     return host.submit(tx -> start(tx, find(tx, job), parameters));
   }
 
-  private static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
+  static void check(Service service, Map<String, String> parameters) {
     List<Fault> faults = service.spec().effectiveJob().faults(parameters);
     if (!faults.isEmpty()) {
       throw new InvalidSpecException(faults);
     }
+  }
+
+  private static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
+    check(service, parameters);
     if (!JobWrites.mayStart(service)) {
+      int allowed = service.spec().effectiveJob().concurrentRuns();
       throw new ConflictException(
           "run "
-              + Objects.requireNonNull(service.job()).iteration()
+              + Objects.requireNonNull(service.job()).active().get(0).iteration()
               + " of job "
               + service.name()
-              + " has not ended, and the job does not allow two runs at the same time; wait until"
-              + " it has ended, or cancel it");
+              + " has not ended, and the job does not allow "
+              + (allowed > 1 ? "more than " + allowed : "two")
+              + " runs at the same time; wait until it has ended, or cancel it");
     }
     Service started = JobWrites.start(tx, service, null, parameters);
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest());
+  }
+
+  @Override
+  public String call(String job, Map<String, String> parameters, Duration timeout) {
+    UpdateCall.refuseBlocking();
+    return host.waiting().join(callAsync(job, parameters, timeout), timeout.plusSeconds(5));
+  }
+
+  @Override
+  public CompletionStage<String> callAsync(
+      String job, Map<String, String> parameters, Duration timeout) {
+    return host.forUsers(JobCall.begin(host, job, parameters, timeout));
+  }
+
+  @Override
+  public Optional<String> result(String job, int iteration) {
+    View view = host.view();
+    Service service = find(view, job);
+    return JobCall.result(view, service, run(service, iteration));
   }
 
   @Override
@@ -77,7 +102,7 @@ public record JobsApi(Host host) implements Jobs {
         });
   }
 
-  private static Service find(State state, String job) {
+  static Service find(State state, String job) {
     Service service = Lookup.service(state, job);
     Check.of("ServiceSpec")
         .that(

@@ -4,6 +4,7 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.allocator.OverlayKeys;
@@ -60,6 +61,7 @@ public final class Components {
     return List.of(
         restarts,
         LocalData.keeper(restarts),
+        new DeclaredServices(),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
         // before those who repair, so that these see whether a failure has paused a roll-out

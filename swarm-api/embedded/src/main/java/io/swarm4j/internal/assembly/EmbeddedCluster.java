@@ -1,9 +1,11 @@
 package io.swarm4j.internal.assembly;
 
+import java.util.function.Consumer;
 import io.swarm4j.Faults;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
+import io.swarm4j.Workers;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
@@ -194,9 +196,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
+    // Workers are placed once all recorded nodes have reported; else the first would get them all.
+    boolean declares = options.addedRuntimes().stream().anyMatch(Workers.class::isInstance);
+    List<Agent> held = new ArrayList<>();
     for (NodeOptions node : options.nodes()) {
-      host.join(startNode(node));
+      host.join(startNode(node, declares ? held::add : Agent::start));
     }
+    held.forEach(Agent::start);
     awaitNodes();
   }
 
@@ -236,17 +242,22 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   @Override
   public CompletionStage<NodeId> startNode(NodeOptions node) {
+    return startNode(node, Agent::start);
+  }
+
+  private CompletionStage<NodeId> startNode(NodeOptions node, Consumer<Agent> start) {
     NodeNetwork plane = network.add(node);
     String address = plane == null ? nodeAddress() : plane.address();
     return host.submit(tx -> identity(tx, node, address))
         .thenApply(
             id -> {
-              launch(id, node, address, plane);
+              start.accept(assemble(id, node, address, plane));
               return id;
             });
   }
 
-  private void launch(NodeId id, NodeOptions node, String address, @Nullable NodeNetwork plane) {
+  /** Makes the runtime and the agent of a node; the agent has not started yet. */
+  private Agent assemble(NodeId id, NodeOptions node, String address, @Nullable NodeNetwork plane) {
     Runtime own = newRuntime(node);
     Runtime runtime = faults == null ? own : faults.observe(node.name(), own);
     LocalNode local = withAgent(id, node, address, runtime);
@@ -254,7 +265,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (plane != null) {
       plane.begin(id, this::view, members.followedFeed());
     }
-    local.agent.start();
+    return local.agent;
   }
 
   /** Gives a node a new agent, which has not started yet. */
@@ -525,7 +536,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       if (node != null && localNodes.containsKey(node.id)) {
         withAgent(node.id, node.options, node.address, node.runtime).agent.start();
       } else if (node != null) {
-        launch(node.id, node.options, node.address, network.add(node.options));
+        assemble(node.id, node.options, node.address, network.add(node.options)).start();
       }
     }
   }

@@ -1,0 +1,72 @@
+package io.swarm4j.internal.workers;
+
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.store.codec.RecordCodec;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One form of a worker, as a node declares it.
+ *
+ * @param fingerprint the same on all nodes that declare the same
+ */
+public record Declaration(ServiceSpec spec, String fingerprint) {
+  /** No version is the lowest. */
+  static final Comparator<Declaration> BY_VERSION =
+      Comparator.comparing(Declaration::version, Arrays::compare);
+
+  private static final RecordCodec CODEC = RecordCodec.create();
+  private static final Pattern VERSION =
+      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18}){0,9})(?:[-+._][\\w.+-]{0,64})?");
+  private static final int FINGERPRINT_BYTES = 6;
+
+  /** The form for {@link io.swarm4j.model.NodeDescription#declared}. */
+  public static Payload encode(ServiceSpec spec) {
+    return new Payload(CODEC.encode(ServiceSpec.class, spec));
+  }
+
+  /**
+   * Reads what a node declares.
+   *
+   * @throws io.swarm4j.model.SwarmException if this version cannot read it
+   */
+  static Declaration decode(Payload encoded) {
+    byte[] bytes = encoded.bytes();
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
+      return new Declaration(
+          CODEC.decode(ServiceSpec.class, bytes),
+          HexFormat.of().formatHex(digest, 0, FINGERPRINT_BYTES));
+    } catch (NoSuchAlgorithmException impossible) {
+      throw new IllegalStateException(impossible);
+    }
+  }
+
+  public static boolean isVersion(String text) {
+    return VERSION.matcher(text).matches();
+  }
+
+  /** The name under which the store finds its service. */
+  String key() {
+    return spec.name().toLowerCase(Locale.ROOT);
+  }
+
+  String image() {
+    return spec.task().container().image();
+  }
+
+  private long[] version() {
+    Matcher version = VERSION.matcher(spec.labels().getOrDefault(WorkerLabels.VERSION, ""));
+    return version.matches()
+        ? Arrays.stream(version.group(1).split("\\.")).mapToLong(Long::parseLong).toArray()
+        : new long[0];
+  }
+}

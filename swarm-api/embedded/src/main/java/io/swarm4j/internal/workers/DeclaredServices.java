@@ -1,0 +1,214 @@
+package io.swarm4j.internal.workers;
+
+import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.WorkerLabels;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.FeatureGate;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a service for each worker that nodes declare in their descriptions.
+ *
+ * <p>A node that is down keeps its say until its tasks are orphaned. When the kind of a worker or
+ * its number of shards changes, its service is replaced, and the fence makes each new task wait for
+ * all old ones.
+ */
+public final class DeclaredServices implements Reconciler {
+  private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);
+
+  private Map<Payload, Optional<Declaration>> decoded = Map.of();
+  private Map<String, String> refusals = Map.of();
+  private @Nullable Timer expiry;
+
+  /** Whether there are workers or declarations; without them, changes of nodes cost nothing. */
+  private boolean inUse;
+
+  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  private Control control;
+
+  /** Whether a service that is not there may be a worker that is about to be created. */
+  public static boolean isExpected(State state, String name) {
+    return state.nodes().stream().anyMatch(DeclaredServices::isAwaited)
+        || state.nodes().stream()
+            .flatMap(node -> node.description().declared().stream())
+            .flatMap(encoded -> read(encoded).stream())
+            .anyMatch(declaration -> declaration.key().equalsIgnoreCase(name));
+  }
+
+  /** Whether a node has joined and is about to say what it declares. */
+  private static boolean isAwaited(Node node) {
+    NodeState state = node.status().state();
+    return node.description().images() == null
+        && (state == NodeState.UNKNOWN || state == NodeState.DISCONNECTED);
+  }
+
+  @Override
+  public void begin(Control newControl, Transaction tx) {
+    control = newControl;
+    look(tx);
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    if (changes.stream().anyMatch(this::matters)) {
+      look(tx);
+    }
+  }
+
+  private boolean matters(Change change) {
+    if (change.latest() instanceof Node node) {
+      return inUse || !node.description().declared().isEmpty();
+    }
+    if (change.latest() instanceof Service service) {
+      return (change.after() == null || service.isRemoved())
+          && (WorkerLabels.isWorker(service.spec()) || !refusals.isEmpty());
+    }
+    return inUse
+        && (change.latest() instanceof Cluster
+            || (!refusals.isEmpty() && !(change.latest() instanceof Task)));
+  }
+
+  private void look(Transaction tx) {
+    Map<String, Candidates> declared = declarations(tx);
+    List<Service> workers =
+        tx.services().stream().filter(service -> WorkerLabels.isWorker(service.spec())).toList();
+    inUse = !decoded.isEmpty() || !workers.isEmpty();
+    // Nodes that start together get equal shares, and one that replaces another keeps its workers.
+    boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
+    boolean understood = decoded.values().stream().allMatch(Optional::isPresent);
+    for (Service worker : workers) {
+      if (complete && understood && !worker.isRemoved() && !declared.containsKey(key(worker))) {
+        LOG.info("no node declares the worker {} any more: it is removed", worker.name());
+        tx.put(worker.withRemoved(tx.now()));
+      }
+    }
+    Map<String, String> refused = new HashMap<>();
+    declared.forEach(
+        (name, candidates) -> {
+          try {
+            if (complete || tx.serviceNamed(name) != null) {
+              keep(tx, name, candidates);
+            }
+          } catch (SwarmException refusal) {
+            refused.put(name, String.valueOf(refusal.getMessage()));
+            if (!Objects.equals(refusal.getMessage(), refusals.get(name))) {
+              LOG.error("the declaration of worker {} is refused: {}", name, refusal.getMessage());
+            }
+          }
+        });
+    refusals = refused;
+  }
+
+  private Map<String, Candidates> declarations(Transaction tx) {
+    Map<String, Candidates> declared = new TreeMap<>();
+    Map<Payload, Optional<Declaration>> known = new HashMap<>();
+    Instant firstExpiry = Instant.MAX;
+    for (Node node : tx.nodes()) {
+      List<Payload> own = node.description().declared();
+      if (!own.isEmpty() && node.status().state() == NodeState.DOWN) {
+        Instant expires = node.status().since().plus(tx.cluster().spec().orphanAfter());
+        if (!expires.isAfter(tx.now())) {
+          continue;
+        }
+        firstExpiry = expires.isBefore(firstExpiry) ? expires : firstExpiry;
+      }
+      for (Payload encoded : own) {
+        known
+            .computeIfAbsent(
+                encoded, each -> decoded.containsKey(each) ? decoded.get(each) : read(each))
+            .ifPresent(
+                each ->
+                    declared.computeIfAbsent(each.key(), name -> new Candidates()).add(each, node));
+      }
+    }
+    decoded = known;
+    if (expiry != null) {
+      expiry.cancel();
+    }
+    expiry =
+        firstExpiry.equals(Instant.MAX)
+            ? null
+            : control.after(Duration.between(tx.now(), firstExpiry), this::look);
+    return declared;
+  }
+
+  private static Optional<Declaration> read(Payload encoded) {
+    try {
+      return Optional.of(Declaration.decode(encoded))
+          .filter(declaration -> WorkerLabels.isWorker(declaration.spec()));
+    } catch (SwarmException unreadable) {
+      LOG.warn("a node declares a worker that only a later version can read", unreadable);
+      return Optional.empty();
+    }
+  }
+
+  private void keep(Transaction tx, String name, Candidates candidates) {
+    Service present = tx.serviceNamed(name);
+    if (present != null && !WorkerLabels.isWorker(present.spec())) {
+      throw new ConflictException(
+          "service "
+              + present.name()
+              + " exists and is no worker; remove it, or rename the worker");
+    }
+    ServiceSpec spec = candidates.choose(present == null ? null : present.spec());
+    boolean replaces = present != null && !image(present.spec()).equals(image(spec));
+    if (present != null && spec.equals(present.spec())) {
+      return;
+    }
+    if (spec.mode().isJob()) {
+      FeatureGate.finishUpgrade(tx); // queues and concurrent runs need it
+    }
+    new Admission(tx, container -> List.of(), List.of()).declaredService(present, spec);
+    if (present != null && !replaces) {
+      ServiceWrites.update(tx, present, spec);
+      return;
+    }
+    if (present != null) {
+      LOG.info("worker {} changes from {} to {}", name, image(present.spec()), image(spec));
+      tx.put(present.withRemoved(tx.now()));
+    }
+    tx.put(Service.create(control.ids().service(), spec));
+  }
+
+  private static String key(Service service) {
+    return service.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String image(ServiceSpec spec) {
+    return spec.task().container().image();
+  }
+
+  @Override
+  public void end() {
+    decoded = Map.of();
+    refusals = Map.of();
+    expiry = null;
+    inUse = false;
+  }
+}

@@ -1,0 +1,193 @@
+package io.swarm4j.internal.workers;
+
+import io.swarm4j.Call;
+import io.swarm4j.Lease;
+import io.swarm4j.Shard;
+import io.swarm4j.Workers;
+import io.swarm4j.agent.internal.CodeAdapter;
+import io.swarm4j.agent.jvm.JvmImage;
+import io.swarm4j.agent.jvm.JvmTask;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.internal.JobVariables;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the code of workers as tasks. */
+public final class WorkerImages {
+  private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
+
+  private WorkerImages() {}
+
+  public static JvmImage singleton(Workers.Code<Lease> code) {
+    return new Image(CodeAdapter.originOf(code), task -> code.run(new TaskLease(task)));
+  }
+
+  public static JvmImage sharded(int count, Workers.Code<Shard> code) {
+    return new Image(CodeAdapter.originOf(code), task -> code.run(new TaskShard(task, count)));
+  }
+
+  public static JvmImage scheduled(Workers.Code<Call> code) {
+    Workers.Function silent =
+        call -> {
+          code.run(call);
+          return null;
+        };
+    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task).answer(silent));
+  }
+
+  public static JvmImage job(Workers.Function code) {
+    return new Image(CodeAdapter.originOf(code), task -> new TaskCall(task).answer(code));
+  }
+
+  private record Image(Class<?> origin, JvmImage code) implements JvmImage, CodeAdapter {
+
+    /** Failures go to the application's log, too, where its author looks first. */
+    @Override
+    public void run(JvmTask task) throws Exception {
+      try {
+        code.run(task);
+      } catch (Exception | LinkageError | AssertionError | VirtualMachineError failure) {
+        if (!task.stopping()) {
+          LOG.error("worker {} has failed", task.name(), failure);
+        }
+        throw failure;
+      }
+    }
+  }
+
+  private static class TaskLease implements Lease {
+    private final JvmTask task;
+    private final long token;
+
+    TaskLease(JvmTask task) {
+      this.task = task;
+      this.token = Long.parseLong(task.env("SWARM_FENCING_TOKEN").orElseThrow());
+    }
+
+    @Override
+    public long token() {
+      return token;
+    }
+
+    @Override
+    public boolean isHeld() {
+      return !task.stopping();
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException {
+      task.awaitStop();
+    }
+
+    @Override
+    public JvmTask task() {
+      return task;
+    }
+
+    @Override
+    public String toString() {
+      return task.name() + " with token " + token;
+    }
+  }
+
+  private static final class TaskShard extends TaskLease implements Shard {
+    private final int index;
+    private final int count;
+
+    TaskShard(JvmTask task, int count) {
+      super(task);
+      this.index = ((SlotKey.Numbered) task.slot()).number() - 1;
+      this.count = count;
+    }
+
+    @Override
+    public int index() {
+      return index;
+    }
+
+    @Override
+    public int count() {
+      return count;
+    }
+  }
+
+  private static final class TaskCall extends TaskLease implements Call {
+    private final CountDownLatch ending = new CountDownLatch(1);
+    private final CountDownLatch returned = new CountDownLatch(1);
+    private volatile boolean toldOfEnd;
+
+    TaskCall(JvmTask task) {
+      super(task);
+    }
+
+    void answer(Workers.Function code) throws Exception {
+      Thread own = Thread.currentThread();
+      try {
+        task().onStop(() -> letFinish(own));
+        if (isHeld()) {
+          String result = code.apply(this);
+          if (!toldOfEnd) {
+            task().result(Objects.requireNonNullElse(result, ""));
+          }
+        }
+      } finally {
+        returned.countDown();
+      }
+    }
+
+    /**
+     * A task is interrupted after its stop hooks, so this one leaves the code its grace period.
+     * Code that returns after an interrupt could not be told from code that has finished.
+     */
+    private void letFinish(Thread code) {
+      ending.countDown();
+      try {
+        if (Thread.currentThread() != code) { // a hook that comes too late runs at once
+          returned.await();
+        }
+      } catch (InterruptedException killed) {
+        Thread.currentThread().interrupt();
+      }
+    }
+
+    @Override
+    public boolean isHeld() {
+      boolean held = super.isHeld();
+      if (!held) {
+        toldOfEnd = true;
+      }
+      return held;
+    }
+
+    @Override
+    public void awaitEnd() throws InterruptedException {
+      ending.await();
+      toldOfEnd = true;
+    }
+
+    @Override
+    public int run() {
+      return Integer.parseInt(task().env(JobVariables.RUN).orElseThrow());
+    }
+
+    @Override
+    public Optional<Instant> due() {
+      return task().env(JobVariables.DUE).map(Instant::parse);
+    }
+
+    @Override
+    public String parameter(String name) {
+      return task()
+          .env(name)
+          .orElseThrow(
+              () ->
+                  new NotFoundException(
+                      "task " + task().name() + " has no parameter " + name + "; declare it"));
+    }
+  }
+}

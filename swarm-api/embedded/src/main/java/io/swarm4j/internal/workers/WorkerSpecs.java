@@ -1,0 +1,148 @@
+package io.swarm4j.internal.workers;
+
+import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.internal.admission.WorkerCheck;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.JobSchedule.Concurrency;
+import io.swarm4j.model.JobSchedule.MissedRuns;
+import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.RestartPolicy.Backoff;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.internal.WorkerLabels;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The services and jobs that workers are.
+ *
+ * <p>The image's tag has the kind and the number of shards, so that a task runs only on a node that
+ * declares the same.
+ */
+public final class WorkerSpecs {
+  private static final int MOST_SHARDS = 1024;
+  private static final int CONCURRENT_CALLS = 16;
+  private static final int KEPT_CALLS = 32;
+  private static final Pattern PARAMETER = Pattern.compile("(?!SWARM_)[\\w.-]+");
+
+  /** At once after a first failure, then after 2, 4, 8 and up to 30 s. */
+  private static final RestartPolicy ALWAYS =
+      RestartPolicy.builder()
+          .delay(Duration.ZERO)
+          .backoff(new Backoff(1, Duration.ofSeconds(30), Duration.ofMinutes(1)))
+          .build();
+
+  private static final RestartPolicy NEVER = ALWAYS.withCondition(RestartCondition.NONE);
+
+  private WorkerSpecs() {}
+
+  public static ServiceSpec singleton(String name) {
+    return service(name, "singleton", 1);
+  }
+
+  public static ServiceSpec sharded(String name, int count) {
+    Check.of("Workers")
+        .that(count >= 1 && count <= MOST_SHARDS, name + ".count", count, "1 to " + MOST_SHARDS)
+        .orThrow();
+    return service(name, "shards-" + count, count);
+  }
+
+  public static ServiceSpec scheduled(String name, String cron, ZoneId zone) {
+    JobSchedule schedule = new JobSchedule(cron, id(zone), MissedRuns.RUN_ALL, Concurrency.QUEUE);
+    return checked(job(name, "scheduled", JobPolicy.builder().schedule(schedule).build()));
+  }
+
+  /** A schedule knows zones by name only; in those of fixed offsets the sign is reversed. */
+  private static String id(ZoneId zone) {
+    if (ZoneId.getAvailableZoneIds().contains(zone.getId())
+        || !(zone.normalized() instanceof ZoneOffset offset)
+        || offset.getTotalSeconds() % 3600 != 0) {
+      return zone.getId();
+    }
+    int hours = offset.getTotalSeconds() / 3600;
+    return hours == 0 ? "UTC" : "Etc/GMT" + (hours > 0 ? "-" : "+") + Math.abs(hours);
+  }
+
+  public static ServiceSpec job(String name, List<String> parameters) {
+    Check check = Check.of("Workers");
+    for (String parameter : parameters) {
+      check.that(
+          PARAMETER.matcher(parameter).matches(),
+          name + ".parameters",
+          parameter,
+          "a name of letters, digits, '_', '.' and '-' that does not begin with SWARM_");
+    }
+    check.orThrow();
+    JobPolicy policy =
+        JobPolicy.builder()
+            .onRequest(true)
+            .required(Set.copyOf(parameters))
+            .concurrentRuns(CONCURRENT_CALLS)
+            .keepRuns(KEPT_CALLS)
+            .build();
+    return job(name, "job", policy);
+  }
+
+  private static ServiceSpec service(String name, String kind, int replicas) {
+    // No operator watches the update: paused, it would leave shards with an earlier spec for ever.
+    UpdatePolicy update =
+        UpdatePolicy.builder().failureAction(UpdatePolicy.FailureAction.CONTINUE).build();
+    return fenced(name, kind, ALWAYS).withReplicas(replicas).withUpdate(update);
+  }
+
+  private static ServiceSpec job(String name, String kind, JobPolicy policy) {
+    return fenced(name, kind, NEVER).withMode(new ServiceMode.ReplicatedJob(1, 1)).withJob(policy);
+  }
+
+  private static ServiceSpec fenced(String name, String kind, RestartPolicy restart) {
+    ServiceSpec spec =
+        ServiceSpec.of(name, "worker") // a wrong name is reported as a name, not as an image
+            .withImage("swarm4j/worker/" + name.toLowerCase(Locale.ROOT) + ":" + kind);
+    return spec.withTask(spec.task().withRestart(restart))
+        .withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO))
+        .withLabels(Map.of(WorkerLabels.KIND, kind));
+  }
+
+  /** What a user's function makes of a spec; it may replace the labels. */
+  public static ServiceSpec customized(ServiceSpec spec, UnaryOperator<ServiceSpec> change) {
+    ServiceSpec changed = change.apply(spec);
+    Map<String, String> labels = new TreeMap<>(changed.labels());
+    labels.put(WorkerLabels.KIND, spec.labels().get(WorkerLabels.KIND));
+    changed = changed.withLabels(labels);
+    WorkerCheck.keeps(spec, changed);
+    return checked(changed);
+  }
+
+  private static ServiceSpec checked(ServiceSpec spec) {
+    JobSchedule schedule = spec.effectiveJob().schedule();
+    if (schedule != null) {
+      Check.of("ServiceSpec").addAll(CronCalendar.faults(schedule, FeatureLevel.LATEST)).orThrow();
+    }
+    return spec;
+  }
+
+  public static ServiceSpec versioned(ServiceSpec spec, @Nullable String version) {
+    return version == null ? spec : labelled(spec, WorkerLabels.VERSION, version);
+  }
+
+  static ServiceSpec labelled(ServiceSpec spec, String label, String value) {
+    Map<String, String> labels = new TreeMap<>(spec.labels());
+    labels.put(label, value);
+    return spec.withLabels(labels);
+  }
+}
