@@ -2,6 +2,7 @@ package io.swarm4j.spring;
 
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -14,15 +15,18 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Starts a swarm with the application, unless that has one of its own. Beans of type {@link
- * JvmImage} and {@link Program} are its images, by the names of the beans. It ends after the web
- * server, so that open requests still find their tasks.
+ * JvmImage} and {@link Program} are its images, by the names of the beans; it declares the annotated methods of beans,
+ * and beans of type {@link Workers}. It ends after the web server, so that open requests still find
+ * their tasks.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SwarmProperties.class)
+@Import(BeanWorkers.class)
 public class SwarmAutoConfiguration {
 
   /** For Spring. */
@@ -46,6 +50,7 @@ public class SwarmAutoConfiguration {
     }
     forEachImage(beans, builder::image);
     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
+    beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     return builder.start();
   }

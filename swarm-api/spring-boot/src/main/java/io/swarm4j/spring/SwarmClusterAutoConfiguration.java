@@ -1,6 +1,8 @@
 package io.swarm4j.spring;
 
 import io.swarm4j.Program;
+import org.springframework.context.annotation.Import;
+import io.swarm4j.Workers;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Check;
@@ -34,6 +36,7 @@ import org.springframework.util.ClassUtils;
 @AutoConfiguration(before = SwarmAutoConfiguration.class)
 @Conditional(SwarmClusterAutoConfiguration.Configured.class)
 @EnableConfigurationProperties({SwarmProperties.class, ClusterProperties.class})
+@Import(BeanWorkers.class)
 class SwarmClusterAutoConfiguration {
 
   /**
@@ -64,6 +67,7 @@ class SwarmClusterAutoConfiguration {
       SwarmProperties swarm,
       ClusterProperties cluster,
       ListableBeanFactory beans,
+      BeanWorkers lifecycle,
       ObjectProvider<Consumer<SwarmNodeBuilder>> customizers) {
     check(swarm, cluster);
     if (beans.getBeanNamesForType(SwarmCustomizer.class).length > 0) {
@@ -78,6 +82,10 @@ class SwarmClusterAutoConfiguration {
     SwarmAutoConfiguration.forEachImage(beans, images::image);
     builder.images(images.build());
     BeanFactoryUtils.beansOfTypeIncludingAncestors(beans, Program.class).forEach(builder::image);
+    beans.getBeanProvider(Workers.class).orderedStream().forEach(builder::declare);
+    if (lifecycle.hasWorkers()) {
+      builder.addRuntime((node, time, loop) -> new StartingApplication(lifecycle::hasStarted));
+    }
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     return builder.start();
   }

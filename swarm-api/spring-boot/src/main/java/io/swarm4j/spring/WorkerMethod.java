@@ -1,0 +1,266 @@
+package io.swarm4j.spring;
+
+import io.swarm4j.Call;
+import io.swarm4j.Lease;
+import io.swarm4j.Shard;
+import io.swarm4j.Workers;
+import io.swarm4j.agent.internal.CodeAdapter;
+import io.swarm4j.model.InvalidSpecException;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanInitializationException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.convert.ApplicationConversionService;
+import org.springframework.core.DefaultParameterNameDiscoverer;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.convert.ConversionService;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * An annotated method as the code of a worker. It is called on the bean as others see it, so that
+ * transactions and other advice apply.
+ */
+final class WorkerMethod implements Workers.Function, CodeAdapter {
+  static final List<Class<? extends Annotation>> ANNOTATIONS =
+      List.of(Singleton.class, Sharded.class, Cron.class, Job.class);
+
+  private static final ConversionService CONVERSIONS =
+      ApplicationConversionService.getSharedInstance();
+  private static final long POLL_MILLIS = 50;
+
+  private final ConfigurableListableBeanFactory beans;
+  private final CountDownLatch started;
+  private final String bean;
+  private final Method method;
+  private final Annotation annotation;
+  private final List<String> parameters;
+
+  /**
+   * Checks a method that has one of the annotations.
+   *
+   * @param started opens when the application's beans are ready
+   */
+  WorkerMethod(
+      ConfigurableListableBeanFactory beans, CountDownLatch started, String bean, Method method) {
+    this.beans = beans;
+    this.started = started;
+    this.bean = bean;
+    this.method = method;
+    List<Annotation> all = annotations(method);
+    this.annotation = all.get(0);
+    require(all.size() == 1, "a method is one kind of worker; remove one of its annotations");
+    require(!Modifier.isStatic(method.getModifiers()), "it must not be static");
+    require(
+        !AnnotatedElementUtils.hasAnnotation(method, Async.class)
+            && !AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class),
+        "with @Async its work would outlive its lease; a worker has a thread of its own");
+    require(
+        !AnnotatedElementUtils.hasAnnotation(method, Scheduled.class),
+        "with @Scheduled it would run on every member; use @Cron alone");
+    Class<?> returned = method.getReturnType();
+    require(
+        returned == void.class
+            || (annotation instanceof Job && CONVERSIONS.canConvert(returned, String.class)),
+        "it returns "
+            + returned.getSimpleName()
+            + "; return only when the work is done, with nothing, or from a @Job with a string");
+    this.parameters = parameters();
+  }
+
+  /** The annotations of workers that a method has. */
+  static List<Annotation> annotations(Method method) {
+    return ANNOTATIONS.stream()
+        .<Annotation>flatMap(
+            type -> Stream.ofNullable(AnnotatedElementUtils.findMergedAnnotation(method, type)))
+        .toList();
+  }
+
+  private List<String> parameters() {
+    Class<?> lease =
+        annotation instanceof Singleton
+            ? Lease.class
+            : annotation instanceof Sharded ? Shard.class : Call.class;
+    String[] names = new DefaultParameterNameDiscoverer().getParameterNames(method);
+    Class<?>[] types = method.getParameterTypes();
+    List<String> own = new ArrayList<>();
+    for (int i = 0; i < types.length; i++) {
+      boolean isLease = Lease.class.isAssignableFrom(types[i]);
+      require(
+          isLease
+              ? types[i].isAssignableFrom(lease)
+              : annotation instanceof Job && CONVERSIONS.canConvert(String.class, types[i]),
+          "it takes a "
+              + types[i].getSimpleName()
+              + "; it can take a "
+              + lease.getSimpleName()
+              + (annotation instanceof Job ? ", and what Spring converts from a string" : ""));
+      if (!isLease) {
+        own.add(names == null ? "" : names[i]);
+      }
+    }
+    if (annotation instanceof Job job && job.parameters().length > 0) {
+      require(
+          job.parameters().length >= own.size(),
+          "it has "
+              + own.size()
+              + " arguments, but names only "
+              + Arrays.toString(job.parameters()));
+      return List.of(job.parameters());
+    }
+    require(
+        !own.contains(""),
+        "the names of its arguments are unknown; compile with -parameters, or list them in the annotation");
+    return own;
+  }
+
+  /** Adds the worker. */
+  void declare(Workers.Builder builder) {
+    try {
+      if (annotation instanceof Singleton singleton) {
+        builder.singleton(name(singleton.name()), new AsCode<>());
+      } else if (annotation instanceof Sharded sharded) {
+        builder.sharded(name(sharded.name()), count(sharded), new AsCode<>());
+      } else if (annotation instanceof Job job) {
+        builder.job(name(job.name()), parameters, this);
+      } else if (annotation instanceof Cron cron && !resolve(cron.value()).equals("-")) {
+        builder.scheduled(
+            name(cron.name()),
+            resolve(cron.value()),
+            ZoneId.of(resolve(cron.zone())),
+            new AsCode<>());
+      }
+    } catch (InvalidSpecException | DateTimeException | IllegalArgumentException wrong) {
+      throw new BeanInitializationException(this + ": " + wrong.getMessage(), wrong);
+    }
+  }
+
+  private String name(String given) {
+    return given.isEmpty() ? method.getName() : resolve(given);
+  }
+
+  private int count(Sharded sharded) {
+    if (sharded.countString().isEmpty()) {
+      return sharded.value();
+    }
+    require(sharded.value() == 0, "it has both a value and a countString; remove one");
+    String text = resolve(sharded.countString());
+    require(text.matches("\\d{1,9}"), "countString is '" + text + "'; give a number of shards");
+    return Integer.parseInt(text);
+  }
+
+  private String resolve(String text) {
+    return Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), "").trim();
+  }
+
+  /** Refuses a proxy that does not pass the method on; without an instance, that has to wait. */
+  void checkProxy() {
+    if (beans.containsSingleton(bean)) {
+      invocable(beans.getBean(bean));
+    }
+  }
+
+  private Method invocable(Object target) {
+    int modifiers = method.getModifiers();
+    require(
+        !AopUtils.isCglibProxy(target)
+            || !(Modifier.isFinal(modifiers) || Modifier.isPrivate(modifiers)),
+        "the bean is a proxy, which cannot pass on a private or final method; make it neither");
+    try {
+      Method found = AopUtils.selectInvocableMethod(method, target.getClass());
+      ReflectionUtils.makeAccessible(found);
+      return found;
+    } catch (IllegalStateException hidden) {
+      throw new BeanInitializationException(
+          this + ": the bean's proxy lacks the method; add it to an interface, or proxy the class",
+          hidden);
+    }
+  }
+
+  @Override
+  public @Nullable String apply(Call call) throws Exception {
+    return CONVERSIONS.convert(invoke(call), String.class);
+  }
+
+  private @Nullable Object invoke(Lease lease) throws Exception {
+    while (!started.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (!lease.isHeld()) {
+        return null;
+      }
+    }
+    Thread.currentThread().setContextClassLoader(beans.getBeanClassLoader());
+    Class<?>[] types = method.getParameterTypes();
+    @Nullable Object[] arguments = new Object[types.length];
+    for (int i = 0, next = 0; i < types.length; i++) {
+      arguments[i] =
+          Lease.class.isAssignableFrom(types[i])
+              ? lease
+              : CONVERSIONS.convert(((Call) lease).parameter(parameters.get(next++)), types[i]);
+    }
+    Object target = beans.getBean(bean);
+    try {
+      return invocable(target).invoke(target, arguments);
+    } catch (InvocationTargetException failed) {
+      ReflectionUtils.rethrowException(failed.getTargetException());
+      throw failed;
+    }
+  }
+
+  @Override
+  public Class<?> origin() {
+    return method.getDeclaringClass();
+  }
+
+  /** Whether both stand for one method of a bean, perhaps of an interface and of its class. */
+  boolean isSameAs(WorkerMethod other) {
+    return bean.equals(other.bean)
+        && method.getName().equals(other.method.getName())
+        && Arrays.equals(method.getParameterTypes(), other.method.getParameterTypes())
+        && annotation.equals(other.annotation);
+  }
+
+  void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new BeanInitializationException(this + ": " + otherwise);
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "@"
+        + annotation.annotationType().getSimpleName()
+        + " "
+        + method.getDeclaringClass().getSimpleName()
+        + "."
+        + method.getName()
+        + " of bean '"
+        + bean
+        + "'";
+  }
+
+  private final class AsCode<L extends Lease> implements Workers.Code<L>, CodeAdapter {
+    @Override
+    public void run(L lease) throws Exception {
+      invoke(lease);
+    }
+
+    @Override
+    public Class<?> origin() {
+      return WorkerMethod.this.origin();
+    }
+  }
+}
