@@ -17,5 +17,6 @@
     <module>modular</module>
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
+    <module>cluster</module>
   </modules>
 </project>

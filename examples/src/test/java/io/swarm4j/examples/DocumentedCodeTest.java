@@ -31,6 +31,8 @@ class DocumentedCodeTest {
       Map.ofEntries(
           Map.entry("README.md", "examples/src/main/java/io/swarm4j/examples/Hello.java"),
           Map.entry("docs/availability.md", TESTS + "AvailabilityTest.java"),
+          Map.entry("docs/cluster.md", "examples/projects/cluster"),
+          Map.entry("docs/workers.md", "examples/projects/cluster"),
           Map.entry("docs/compose.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/docker-cli.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/docker.md", TESTS + "ServerSnippets.java"),

@@ -1,9 +1,9 @@
 package io.swarm4j.spring;
 
-import io.swarm4j.node.SwarmNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
 import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.node.SwarmNode;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Comparator;

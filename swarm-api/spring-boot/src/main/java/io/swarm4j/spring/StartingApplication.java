@@ -19,7 +19,9 @@ record StartingApplication(BooleanSupplier hasStarted) implements Runtime {
 
   @Override
   public Optional<String> outage() {
-    return hasStarted.getAsBoolean() ? Optional.empty() : Optional.of("its application is starting");
+    return hasStarted.getAsBoolean()
+        ? Optional.empty()
+        : Optional.of("its application is starting");
   }
 
   @Override

@@ -20,9 +20,9 @@ import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Starts a swarm with the application, unless that has one of its own. Beans of type {@link
- * JvmImage} and {@link Program} are its images, by the names of the beans; it declares the annotated methods of beans,
- * and beans of type {@link Workers}. It ends after the web server, so that open requests still find
- * their tasks.
+ * JvmImage} and {@link Program} are its images, by the names of the beans; it declares the
+ * annotated methods of beans, and beans of type {@link Workers}. It ends after the web server, so
+ * that open requests still find their tasks.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SwarmProperties.class)

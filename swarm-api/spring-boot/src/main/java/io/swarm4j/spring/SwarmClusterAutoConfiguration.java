@@ -1,9 +1,8 @@
 package io.swarm4j.spring;
 
 import io.swarm4j.Program;
-import org.springframework.context.annotation.Import;
-import io.swarm4j.Workers;
 import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault.Code;
@@ -26,6 +25,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Import;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.ClassUtils;
 

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.assembly;
 
-import java.util.function.Consumer;
 import io.swarm4j.Faults;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.NodeOptions;
@@ -65,6 +64,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;

@@ -1,0 +1,30 @@
+package shop;
+
+import io.swarm4j.Swarm;
+import java.time.Duration;
+import java.util.Map;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.RestController;
+
+/** An application that runs alone, or as one of three members with the profile "cluster". */
+@SpringBootApplication
+@RestController
+public class Shop {
+  private final Swarm swarm;
+
+  Shop(Swarm swarm) {
+    this.swarm = swarm;
+  }
+
+  public static void main(String[] args) {
+    SpringApplication.run(Shop.class, args);
+  }
+
+  @GetMapping("/quote/{item}")
+  String quote(@PathVariable String item) {
+    return swarm.jobs().call("quote", Map.of("item", item), Duration.ofSeconds(20));
+  }
+}

@@ -1,0 +1,50 @@
+package shop;
+
+import io.swarm4j.Call;
+import io.swarm4j.Lease;
+import io.swarm4j.Shard;
+import io.swarm4j.spring.Cron;
+import io.swarm4j.spring.Job;
+import io.swarm4j.spring.Sharded;
+import io.swarm4j.spring.Singleton;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
+
+/** What the members share out among them. */
+@Component
+class Work {
+  private static final Logger LOG = LoggerFactory.getLogger(Work.class);
+
+  private final Ledger ledger;
+
+  Work(Ledger ledger) {
+    this.ledger = ledger;
+  }
+
+  @Singleton
+  void billing(Lease lease) throws IOException, InterruptedException {
+    LOG.info("billing with token {}", lease.token());
+    while (lease.isHeld()) {
+      ledger.book(lease.token(), "an invoice");
+      Thread.sleep(1000);
+    }
+  }
+
+  @Sharded(6)
+  void orders(Shard shard) throws InterruptedException {
+    LOG.info("orders of shard {} of {}", shard.index(), shard.count());
+    shard.awaitEnd();
+  }
+
+  @Cron("*/10 * * * * *")
+  void report(Call call) {
+    LOG.info("report of {}", call.due().orElseThrow());
+  }
+
+  @Job
+  String quote(String item) {
+    return item + " costs " + item.length() + ", says process " + ProcessHandle.current().pid();
+  }
+}

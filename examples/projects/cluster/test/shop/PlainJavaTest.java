@@ -1,0 +1,47 @@
+package shop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.Lease;
+import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The same workers without Spring. */
+class PlainJavaTest {
+
+  private static Workers workers() {
+    Workers workers =
+        Workers.builder()
+            .singleton("billing", lease -> bill(lease))
+            .sharded("orders", 16, shard -> consume(shard.index(), shard.count()))
+            .scheduled("report", "0 30 2 * * *", ZoneId.of("Europe/Berlin"), call -> report())
+            .job("greet", List.of("name"), call -> "hello " + call.parameter("name"))
+            .build();
+    return workers;
+  }
+
+  private static void bill(Lease lease) throws InterruptedException {
+    lease.awaitEnd();
+  }
+
+  private static void consume(int index, int count) throws InterruptedException {
+    Thread.sleep(Long.MAX_VALUE); // until the end of the lease interrupts it
+  }
+
+  private static void report() {}
+
+  @Test
+  void runInASwarmOfOneProcess() {
+    Workers workers = workers();
+    try (Swarm swarm = Swarm.builder().declare(workers).start()) {
+      String answer = swarm.jobs().call("greet", Map.of("name", "Ann"), Duration.ofSeconds(30));
+
+      assertThat(answer).isEqualTo("hello Ann");
+    }
+  }
+}
