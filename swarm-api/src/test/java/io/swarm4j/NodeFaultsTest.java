@@ -75,6 +75,7 @@ class NodeFaultsTest {
       try (var cut = swarm.faults().muteness("w1")) {
         await(swarm, view -> is(view, "w1", NodeState.DOWN) && runsOn(view, "m1"));
         assertThat(running).hasSize(2);
+        swarm.services().awaitConverged("echo", LIMIT);
         assertServes(swarm);
       }
 

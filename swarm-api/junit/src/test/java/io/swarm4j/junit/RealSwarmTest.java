@@ -3,6 +3,7 @@ package io.swarm4j.junit;
 import static io.swarm4j.junit.SwarmTest.Kind.IN_JVM;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
 import io.swarm4j.Faults;
@@ -107,7 +108,7 @@ class RealSwarmTest {
   static final class NeverConverging {
     @Test
     void doesNotRun() {
-      throw new AssertionError("has run");
+      fail("has run");
     }
   }
 

@@ -92,7 +92,7 @@ final class StreamRelay implements RelayLoop.Relay {
         prepare(channel);
         if (route.source() != null) {
           calling = (InetSocketAddress) channel.bind(route.local()).getLocalAddress();
-          callers.put(calling, new Callers.Caller(route, chosen -> server.peer = chosen));
+          callers.put(calling, new Callers.Caller(route, this::balancedTo));
         }
         channel.connect(route.target());
       }
@@ -104,6 +104,11 @@ final class StreamRelay implements RelayLoop.Relay {
       server.fail();
       dialled.complete(false);
     }
+  }
+
+  private void balancedTo(Peer task) {
+    server.peer = task;
+    loop.advance(this);
   }
 
   @Override
