@@ -1,5 +1,6 @@
 package io.swarm4j.agent.internal;
 
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,4 +45,13 @@ public interface Relays {
    */
   @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
       throws IOException;
+
+  /**
+   * Where all share 127.0.0.1: the task for which a relay has connected from a port of the machine;
+   * null if none has.
+   */
+  @Nullable Ip caller(int machinePort);
+
+  /** The same for datagrams. Replies go to that address with that port. */
+  @Nullable Ip sender(int machinePort);
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.faults;
 
+import io.swarm4j.model.Ip;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
@@ -9,13 +10,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param from the peer that connects
  * @param to the peer that is called
- * @param source the address that the destination is to see; null for any
+ * @param caller the address of the task that calls; null behind a balancer
+ * @param source the address of this machine that stands for it; null for any
  * @param target where the destination listens on this machine; null if it does not
  */
 record Route(
     Peer from,
     Peer to,
     Kind kind,
+    @Nullable Ip caller,
     @Nullable InetAddress source,
     @Nullable InetSocketAddress target) {
 

@@ -36,34 +36,34 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
       return null;
     }
     Ip address = Ip.of(destination.getAddress());
-    InetAddress source = ports == null ? source(caller, address) : ports.machine();
+    Ip own = source(caller, address);
+    InetAddress source = ports == null ? own.toInetAddress() : ports.machine();
     InetSocketAddress target =
         ports == null ? destination : ports.find(address, destination.getPort());
     View view = views.get();
     for (Service service : view.services()) {
       if (service.endpoint().virtualIps().stream().anyMatch(vip -> vip.address().equals(address))) {
         Peer any = new Peer("", service.name(), "");
-        return new Route(caller.peer(), any, Route.Kind.VIRTUAL, source, target);
+        return new Route(caller.peer(), any, Route.Kind.VIRTUAL, own, source, target);
       }
     }
     LocalTask called = tasks.at(address);
     if (called != null) {
       return called.id().equals(caller.id())
           ? null
-          : new Route(caller.peer(), called.peer(), Route.Kind.DIRECT, source, target);
+          : new Route(caller.peer(), called.peer(), Route.Kind.DIRECT, own, source, target);
     }
     Peer node = ports == null ? nodeAt(view, address) : null;
     return node == null
         ? null
-        : new Route(caller.peer(), node, Route.Kind.PUBLISHED, source, target);
+        : new Route(caller.peer(), node, Route.Kind.PUBLISHED, own, source, target);
   }
 
   /** The caller's address on the destination's network: the one that differs least from it. */
-  private static InetAddress source(LocalTask caller, Ip destination) {
+  private static Ip source(LocalTask caller, Ip destination) {
     return caller.addresses().stream()
         .min((a, b) -> Long.compareUnsigned(a.lo() ^ destination.lo(), b.lo() ^ destination.lo()))
-        .orElseThrow()
-        .toInetAddress();
+        .orElseThrow();
   }
 
   private static @Nullable Peer nodeAt(View view, Ip address) {

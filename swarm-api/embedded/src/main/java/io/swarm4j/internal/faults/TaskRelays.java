@@ -172,7 +172,7 @@ final class TaskRelays implements BackendRelays {
         front
             .map(Route::behindBalancer)
             .orElseGet(() -> routes.entrance(choice.frontend().getAddress()));
-    return new Route(from, backend, Route.Kind.DIRECT, null, choice.address());
+    return new Route(from, backend, Route.Kind.DIRECT, null, null, choice.address());
   }
 
   private final class RelayedNames implements NameResolver, Relays {
@@ -207,8 +207,23 @@ final class TaskRelays implements BackendRelays {
     @Override
     public @Nullable InetSocketAddress datagrams(TaskId task, InetSocketAddress destination)
         throws IOException {
-      boolean isReply = call(result -> result.complete(datagramCallers.at(destination) != null));
-      return isReply ? null : relayFor(task, destination, Use.DATAGRAMS);
+      if (datagramCallers.at(destination) != null) {
+        return null; // a reply, which goes back through the sender's relay
+      }
+      Ip sender = sender(destination.getPort());
+      return sender != null && sender.toInetAddress().equals(destination.getAddress())
+          ? new InetSocketAddress(RelayPort.ANY.getAddress(), destination.getPort())
+          : relayFor(task, destination, Use.DATAGRAMS);
+    }
+
+    @Override
+    public @Nullable Ip caller(int machinePort) {
+      return streamCallers.taskAt(machinePort);
+    }
+
+    @Override
+    public @Nullable Ip sender(int machinePort) {
+      return datagramCallers.taskAt(machinePort);
     }
 
     /**
