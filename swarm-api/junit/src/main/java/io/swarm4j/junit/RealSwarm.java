@@ -61,6 +61,7 @@ final class RealSwarm implements AutoCloseable {
             .workers(test.workers())
             .faults(
                 users.anyMatch(user -> List.of(user.getParameterTypes()).contains(Faults.class)));
+    TestPrograms.of(test, stack).forEach(builder::image);
     SwarmRun.setup(test).inJvm(builder);
     RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null));
     try {

@@ -65,6 +65,32 @@ public @interface SwarmTest {
   /** How long the services of the {@link #stack} may take to converge. */
   int awaitSeconds() default 120;
 
+  /** Programs that a real swarm has as images, beside those that the {@link #stack} names. */
+  Image[] images() default {};
+
+  /**
+   * A {@link io.swarm4j.Program} under an image name, by exactly one of {@link #jar}, {@link #main}
+   * and {@link #command}. It needs the artifact {@code swarm-programs}.
+   */
+  @Target({})
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Image {
+    /** Such as {@code shop/orders:1}. */
+    String name();
+
+    /** An executable jar, as a path from the working directory. */
+    String jar() default "";
+
+    /** A main class on the test's own class path. */
+    Class<?> main() default void.class;
+
+    /** Any other program, with its arguments. */
+    String[] command() default {};
+
+    /** The ports that it listens on once it is ready. */
+    int[] ports() default {};
+  }
+
   /** Kinds of swarms. */
   enum Kind {
     /** {@link io.swarm4j.SimulatedSwarm}: virtual time, simulated tasks. */

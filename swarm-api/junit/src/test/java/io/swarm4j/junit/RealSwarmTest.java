@@ -164,6 +164,9 @@ class RealSwarmTest {
     @SwarmTest(kind = IN_JVM, stack = "missing.yml")
     void hasNoFile() {}
 
+    @SwarmTest(kind = IN_JVM, images = @SwarmTest.Image(name = "empty"))
+    void hasNoProgram() {}
+
     @SwarmTest
     void isSimulated(Faults faults) {}
   }
@@ -177,7 +180,8 @@ class RealSwarmTest {
   @Test
   void mistakesNameTheirRemedy() {
     assertThat(Stream.concat(run(Mistaken.class).stream(), run(SimulatedClass.class).stream()))
-        .hasSize(3)
+        .hasSize(4)
+        .anySatisfy(failure -> assertThat(failure).hasMessageContaining("exactly one of jar"))
         .anySatisfy(failure -> assertThat(failure).hasMessageContaining("missing.yml, and no such"))
         .anySatisfy(
             failure -> assertThat(failure).hasMessageContaining("Faults is for kind = IN_JVM"))

@@ -1,9 +1,9 @@
 package io.swarm4j.internal.faults;
 
 import io.swarm4j.model.Ip;
-import java.util.concurrent.ConcurrentHashMap;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -252,11 +252,16 @@ final class TaskNetwork {
 
   /** The task that has just connected from a port of the machine; null if it was none. */
   @Nullable Ip caller(int machinePort) {
-    return callers.remove(machinePort);
+    Ip direct = callers.remove(machinePort);
+    return direct != null || relays == null ? direct : relays.caller(machinePort);
   }
 
   /** The port of a program that a port of the machine stands for; null if there is none. */
   @Nullable InetSocketAddress sender(int machinePort) {
+    Ip relayed = relays == null ? null : relays.sender(machinePort);
+    if (relayed != null) {
+      return new InetSocketAddress(relayed.toInetAddress(), machinePort);
+    }
     for (TaskNetwork peer : peers.values()) {
       Integer port = peer.bound.get(machinePort);
       if (port != null) {

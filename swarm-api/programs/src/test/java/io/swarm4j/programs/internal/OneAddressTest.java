@@ -19,7 +19,10 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 
-/** {@link ContainerNetworkTest} where 127.0.0.1 is the only address, as on every Mac. */
+/**
+ * {@link ContainerNetworkTest} and {@link ProgramFaultsTest} where 127.0.0.1 is the only address,
+ * as on every Mac.
+ */
 @Tag("integration")
 class OneAddressTest {
   private static final String MACHINE =
@@ -82,7 +85,9 @@ class OneAddressTest {
               LauncherConfig.builder().enableTestExecutionListenerAutoRegistration(false).build())
           .execute(
               LauncherDiscoveryRequestBuilder.request()
-                  .selectors(DiscoverySelectors.selectClass(ContainerNetworkTest.class))
+                  .selectors(
+                      DiscoverySelectors.selectClass(ContainerNetworkTest.class),
+                      DiscoverySelectors.selectClass(ProgramFaultsTest.class))
                   .build(),
               results);
       results.getSummary().printFailuresTo(new PrintWriter(System.out, true, UTF_8));

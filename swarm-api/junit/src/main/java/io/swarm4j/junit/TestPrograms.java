@@ -1,0 +1,49 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.Program;
+import io.swarm4j.compose.ComposeFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.extension.ExtensionConfigurationException;
+
+/** The programs that a test names. */
+final class TestPrograms {
+  private TestPrograms() {}
+
+  /** By image; one of the annotation takes the place of one of the stack. */
+  static Map<String, Program> of(SwarmTest test, Optional<StackFile> stack) {
+    Map<String, Program> programs = new LinkedHashMap<>();
+    stack.ifPresent(
+        file -> programs.putAll(ComposeFile.programs(List.of(file.file()), file.options())));
+    for (SwarmTest.Image image : test.images()) {
+      programs.put(image.name(), program(image).withPorts(image.ports()));
+    }
+    return programs;
+  }
+
+  private static Program program(SwarmTest.Image image) {
+    List<Program> given = new ArrayList<>();
+    if (!image.jar().isEmpty()) {
+      given.add(Program.jar(Path.of(image.jar())));
+    }
+    if (image.main() != void.class) {
+      given.add(Program.main(image.main()));
+    }
+    if (image.command().length > 0) {
+      given.add(Program.command(image.command()));
+    }
+    if (given.size() != 1) {
+      throw new ExtensionConfigurationException(
+          "@Image(name = \""
+              + image.name()
+              + "\") names "
+              + given.size()
+              + " programs; give exactly one of jar, main and command");
+    }
+    return given.get(0);
+  }
+}

@@ -1,0 +1,131 @@
+package io.swarm4j.programs.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Faults;
+import io.swarm4j.Program;
+import io.swarm4j.Swarm;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.ServiceSpec;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Faults reach unchanged programs. {@link OneAddressTest} runs this once more. */
+@Tag("slow")
+class ProgramFaultsTest {
+  private static final long PATIENCE_MILLIS = 200;
+  private static final String STACK =
+      """
+      services:
+        client:
+          image: peer
+          ports: ["8080"]
+        server:
+          image: peer
+          hostname: member
+      """;
+
+  private static Swarm swarm;
+  private static Faults faults;
+
+  @BeforeAll
+  static void deploy() {
+    swarm =
+        Swarm.builder()
+            .workers(1)
+            .faults(true)
+            .image("peer", Peers.PROGRAM)
+            .image("native", Program.command("sleep", "600"))
+            .start();
+    faults = swarm.faults();
+    Peers.deploy(swarm, STACK);
+  }
+
+  @AfterAll
+  static void close() {
+    swarm.close();
+  }
+
+  private static String ask(String query) {
+    return Peers.ask(swarm, "client", query);
+  }
+
+  /** Asks, and sees that no answer comes for now. */
+  private static CompletableFuture<String> unanswered(String query) {
+    CompletableFuture<String> answer =
+        CompletableFuture.supplyAsync(() -> ask(query), work -> new Thread(work).start());
+    assertThatThrownBy(() -> answer.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    return answer;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"socket, 7001", "asynchronous, 7003", "datagram, 7005", "connected, 7005"})
+  void relaysKeepTheCallersAddress(String client, int port) {
+    assertThat(ask(client + ",member," + port)).isEqualTo("member " + ask("address") + " " + port);
+  }
+
+  @Test
+  void aPortThatIsClosedStillRefuses() {
+    assertThat(ask("socket,member,7999")).startsWith("java.net.ConnectException");
+  }
+
+  @Test
+  void connectionsWaitForTheEndOfAPartition() {
+    CompletableFuture<String> direct;
+    CompletableFuture<String> balanced;
+    try (var cut = faults.between("client", "server").partition()) {
+      direct = unanswered("socket,member,7001");
+      balanced = unanswered("http,server,8080");
+    }
+    assertThat(direct).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
+    assertThat(balanced).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
+  }
+
+  @Test
+  void datagramsAreDelayedByLatencyAndLostInAPartition() {
+    CompletableFuture<String> delayed;
+    try (var slow = faults.between("client", "server").latency(Peers.LIMIT)) {
+      delayed = unanswered("datagram,server,7005");
+    }
+    assertThat(delayed).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
+
+    try (var cut = faults.cut("server", "client")) {
+      unanswered("connected,member,7005");
+    }
+    assertThat(ask("datagram,member,7005")).startsWith("member ");
+  }
+
+  @Test
+  void aFrozenProgramAnswersWhenTheLastFreezeHasEnded() {
+    CompletableFuture<String> answer;
+    try (var outer = faults.freeze("server")) {
+      faults.freeze("server.1").close();
+      answer = unanswered("socket,member,7001");
+    }
+    assertThat(answer).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
+  }
+
+  @Test
+  void aNativeProgramCanBeFrozenButNotCutOff() {
+    swarm.services().create(ServiceSpec.of("native", "native"));
+    swarm.services().awaitConverged("native", Peers.LIMIT);
+
+    assertThatThrownBy(() -> faults.isolation("w1"))
+        .isInstanceOf(ConflictException.class)
+        .hasMessageContainingAll("task native.1", "native program", "serverOnly(\"native\")");
+    faults.freeze("native").close();
+    faults.kill("native");
+
+    assertThat(swarm.history().ofService("native").toString() + swarm.history().ofTask("native.1"))
+        .contains("137");
+  }
+}
