@@ -100,6 +100,17 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Versions 0.1.0 and 0.2.0, which tests run beside this one, have a gRPC of their own. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-stub</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

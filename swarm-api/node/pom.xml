@@ -29,17 +29,10 @@
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-raft</artifactId>
     </dependency>
+    <!-- The gRPC and Netty that the log brings along, so that a node has them once. -->
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-stub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-thirdparty-misc</artifactId>
     </dependency>
     <dependency>
       <groupId>org.bouncycastle</groupId>

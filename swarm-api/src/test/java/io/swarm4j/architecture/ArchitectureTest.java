@@ -1,6 +1,9 @@
 package io.swarm4j.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static io.swarm4j.architecture.Modules.all;
 import static io.swarm4j.architecture.Modules.packages;
 
@@ -39,7 +42,16 @@ class ArchitectureTest {
 
         // libraries
         Rules.onlyMayUse(packages("docker"), "com.github.dockerjava.."),
-        Rules.onlyMayUse(packages("raft"), "org.apache.ratis.."),
+        Rules.onlyMayUse(packages("raft", "node"), "org.apache.ratis.."),
+        noClasses()
+            .that()
+            .resideInAnyPackage(packages("node"))
+            .should()
+            .dependOnClassesThat(
+                resideInAPackage("org.apache.ratis..")
+                    .and(resideOutsideOfPackage("org.apache.ratis.thirdparty.io..")))
+            .because("a node shares gRPC and Netty with the log, and nothing else of Ratis"),
+        Rules.packagesDoNotUse(Modules.API, new String[] {"io.grpc.."}),
         Rules.onlyMayUse(packages("compose"), "org.snakeyaml.."),
         Rules.onlyMayUse(packages("programs"), "net.bytebuddy.."),
         Rules.packagesDoNotUse(
@@ -49,7 +61,7 @@ class ArchitectureTest {
                 new String[] {"net.bytebuddy..", "org.slf4j..", "io.swarm4j.programs.internal"})),
         Rules.onlyMayUse(packages("spring"), "org.springframework.."),
         Rules.onlyMayUse(packages("micrometer", "server"), "io.micrometer.."),
-        Rules.onlyMayUse(packages("node"), "io.grpc..", "org.bouncycastle.."),
+        Rules.onlyMayUse(packages("node"), "org.bouncycastle.."),
         Rules.onlyMayUse(all(Modules.NETWORK, Modules.API), "io.netty.."),
         classes()
             .that()

@@ -3,7 +3,6 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import io.grpc.MethodDescriptor;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.history.Chunk;
@@ -17,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;

@@ -1,6 +1,5 @@
 package io.swarm4j.node;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.swarm4j.node.internal.NodeSettings;
 import io.swarm4j.node.internal.membership.Bootstrap;
 import io.swarm4j.node.internal.pki.NodeTls;
@@ -8,6 +7,7 @@ import io.swarm4j.time.Time;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import io.grpc.Status;
 import io.swarm4j.NodeNetwork;
 import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.NameResolver;
@@ -70,6 +69,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal;
 
-import io.grpc.MethodDescriptor;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
@@ -15,6 +14,7 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,6 @@
 package io.swarm4j.raft.internal.ratis;
 
 import java.lang.reflect.Method;
-import java.util.List;
 import java.util.logging.Level;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,19 +17,14 @@ final class QuietLoggers {
   private static final String SIMPLE = "org.slf4j.simpleLogger.log." + RATIS;
 
   /** Held, since the platform forgets levels of loggers that are not referenced. */
-  private static final List<java.util.logging.Logger> HELD =
-      List.of(
-          java.util.logging.Logger.getLogger(RATIS),
-          java.util.logging.Logger.getLogger("io.grpc.netty.shaded"));
+  private static final java.util.logging.Logger HELD = java.util.logging.Logger.getLogger(RATIS);
 
   private QuietLoggers() {}
 
   /** Before any class of Ratis is loaded. */
   static void set() {
-    for (java.util.logging.Logger each : HELD) {
-      if (each.getLevel() == null) {
-        each.setLevel(each.getName().equals(RATIS) ? Level.SEVERE : Level.WARNING);
-      }
+    if (HELD.getLevel() == null) {
+      HELD.setLevel(Level.SEVERE);
     }
     if (System.getProperty(SIMPLE) == null) {
       System.setProperty(SIMPLE, "error"); // read when a logger is made

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.Availability;
@@ -37,6 +36,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Context;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.jspecify.annotations.Nullable;
 
 /**

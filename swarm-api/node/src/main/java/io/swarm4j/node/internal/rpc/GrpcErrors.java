@@ -1,7 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.Status;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -12,6 +10,8 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import java.security.cert.CertificateException;
 import java.util.List;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the typed exceptions to gRPC statuses, and back. */

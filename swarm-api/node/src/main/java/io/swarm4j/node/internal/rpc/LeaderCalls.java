@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.MethodDescriptor;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.jspecify.annotations.Nullable;
 
 /**

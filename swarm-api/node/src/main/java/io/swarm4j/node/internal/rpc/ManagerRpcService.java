@@ -1,7 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCallHandler;
 import io.swarm4j.assembly.internal.LeaderLink;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.Manager;
@@ -46,6 +44,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

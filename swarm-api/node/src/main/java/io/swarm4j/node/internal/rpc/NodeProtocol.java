@@ -1,8 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.grpc.MethodDescriptor.MethodType;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
@@ -23,9 +20,13 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.LogEntry;
 import java.util.List;
 import java.util.Objects;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  * those who do not know them.
  */
 public final class NodeProtocol {
+  static {
+    TransportInitializer.run();
+  }
+
   /** {@link Versions} that a side speaks: the caller with its call, the manager with its answer. */
   public static final Metadata.Key<String> VERSIONS = text("swarm4j-versions");
 

@@ -1,9 +1,9 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.Status;
 import java.util.ArrayDeque;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * The bounded, ordered send queue of one streaming call, with flow control. A node that lets too

@@ -1,12 +1,12 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Compressor;
-import io.grpc.CompressorRegistry;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.zip.CRC32;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
+import org.apache.ratis.thirdparty.io.grpc.Compressor;
+import org.apache.ratis.thirdparty.io.grpc.CompressorRegistry;
 
 /**
  * A gzip compressor that pads the start of each message. At level DEBUG, gRPC logs the first 64
@@ -28,7 +28,7 @@ final class PaddedGzipCompressor implements Compressor {
     return registry;
   }
 
-  /** Its name in {@link io.grpc.CallOptions}. */
+  /** Its name in the options of a call. */
   static String name() {
     return GZIP;
   }

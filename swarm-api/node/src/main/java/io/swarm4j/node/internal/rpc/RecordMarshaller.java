@@ -1,15 +1,15 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Drainable;
-import io.grpc.KnownLength;
-import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.codec.RecordCodec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import org.apache.ratis.thirdparty.io.grpc.Drainable;
+import org.apache.ratis.thirdparty.io.grpc.KnownLength;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * The gRPC marshaller of records in the store's encoding; an unreadable message fails the call, not

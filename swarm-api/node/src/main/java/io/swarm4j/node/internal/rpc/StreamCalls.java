@@ -1,9 +1,5 @@
 package io.swarm4j.node.internal.rpc;
 
-import io.grpc.Metadata;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallHandler;
-import io.grpc.Status;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.Outcome;
@@ -14,6 +10,10 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.FromStream;
 import io.swarm4j.node.internal.rpc.NodeProtocol.ToStream;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * The leader's side of forwarded task streams: routes them from followers to the nodes.
