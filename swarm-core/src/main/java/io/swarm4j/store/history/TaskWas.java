@@ -40,7 +40,8 @@ record TaskWas(
     return was.state() != is.state()
         || before.desiredState() != after.desiredState()
         || !Objects.equals(before.nodeId(), after.nodeId())
-        || !was.err().equals(is.err())
+        // the error of a task that does not listen yet follows its output
+        || (!was.err().equals(is.err()) && !(is.reason() instanceof Reason.AwaitingHealth))
         || !Objects.equals(was.reason(), is.reason());
   }
 
