@@ -18,5 +18,6 @@
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
     <module>cluster</module>
+    <module>services</module>
   </modules>
 </project>

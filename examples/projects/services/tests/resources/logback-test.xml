@@ -1,0 +1,12 @@
+<!-- For the tests, and for the programs that run on their class path. -->
+<configuration>
+  <appender name="console" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder>
+      <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern>
+    </encoder>
+  </appender>
+  <logger name="org.apache.zookeeper.server.quorum.QuorumPeer" level="info"/>
+  <root level="warn">
+    <appender-ref ref="console"/>
+  </root>
+</configuration>
