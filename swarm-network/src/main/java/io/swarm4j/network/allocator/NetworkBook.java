@@ -71,6 +71,12 @@ final class NetworkBook {
     subnets.avoidHosts(state.nodes());
   }
 
+  /** Whether a host uses an address beside the swarm. */
+  boolean isForeign(Ip ip) {
+    SubnetAllocator.Clash clash = subnets.clash(new Subnet(ip, ip.isV4() ? 32 : 128), null);
+    return clash != null && clash.network() == null;
+  }
+
   /** Takes note of a network as it is stored. */
   void note(Network network) {
     if (network.spec().ingress()) {

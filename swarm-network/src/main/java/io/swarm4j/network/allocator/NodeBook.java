@@ -58,7 +58,7 @@ final class NodeBook {
     attachments.removeIf(held -> tx.network(held.network()) == null);
     attachments.forEach(held -> needed.remove(held.network())); // one of each family
     for (NetworkId network : needed) {
-      List<Ip> given = networks.addresses().allocate(network, id);
+      List<Ip> given = allocate(tx, network, id);
       if (given.isEmpty()) {
         shortage = networks.usedUp(tx, network);
       }
@@ -68,6 +68,26 @@ final class NodeBook {
       tx.put(node.with().attachments(attachments).build());
     }
     return shortage;
+  }
+
+  /**
+   * Passes over an address that is a node's own, where a network overlaps a host: this node would
+   * take it for itself, and no longer reach that one.
+   */
+  private List<Ip> allocate(Transaction tx, NetworkId network, NodeId id) {
+    List<Ip> passed = new ArrayList<>();
+    List<Ip> given = networks.addresses().allocate(network, id);
+    while (given.stream().anyMatch(ip -> networks.isForeign(ip) && isAddressOfNode(tx, ip))) {
+      passed.addAll(given);
+      given = networks.addresses().allocate(network, id);
+    }
+    passed.forEach(ip -> networks.addresses().giveBack(network, ip, id));
+    return given;
+  }
+
+  private static boolean isAddressOfNode(Transaction tx, Ip ip) {
+    String text = ip.toString();
+    return tx.nodes().stream().anyMatch(node -> node.status().address().equals(text));
   }
 
   /** The networks of its tasks, and ingress, as far as they have subnets. */

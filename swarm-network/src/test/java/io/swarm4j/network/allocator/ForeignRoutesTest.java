@@ -99,6 +99,19 @@ class ForeignRoutesTest {
   }
 
   @Test
+  void noNodeGetsTheRealAddressOfAnotherOnANetworkThatOverlapsItsHost() {
+    swarm = new TestSwarm(AllocatorOptions.DEFAULT.withAddressForEveryNode(true));
+    swarm.ingress();
+    Node first = swarm.node("w1", "10.0.0.3");
+    report(first, "10.0.0.0/24");
+
+    Node second = swarm.node("w2", "192.0.2.2");
+
+    assertThat(Stream.of(first, second).map(node -> node.attachments().get(0).address().toString()))
+        .containsExactly("10.0.0.2", "10.0.0.4");
+  }
+
+  @Test
   void aRouteThatTakesTheWholePoolIsNamed() {
     swarm =
         new TestSwarm(
