@@ -32,6 +32,7 @@ final class HostCheck {
     String version;
     try {
       host.run("ip", "-o", "link", "show", "lo");
+      host.run("ip", "rule", "show");
       version = host.run("nft", "--version").strip();
       host.run("nft", "list", "tables");
     } catch (KernelException unfit) {

@@ -93,6 +93,7 @@ final class KernelState {
   String noIpv6() {
     try {
       host.run("sh", "-c", "cd /proc/sys/net/ipv6");
+      host.run("ip", "-6", "rule", "show");
       host.checkNft(new NatTable(Family.V6, Map.of()).create(true));
       return "";
     } catch (KernelException refused) {

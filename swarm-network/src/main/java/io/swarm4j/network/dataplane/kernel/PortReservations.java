@@ -87,7 +87,8 @@ final class PortReservations implements AutoCloseable {
         DatagramChannel datagrams = DatagramChannel.open(StandardProtocolFamily.INET);
         socket = datagrams;
         // Connected, it leaves the datagrams of all others to be refused.
-        datagrams.bind(address).connect(new InetSocketAddress(node.toInetAddress(), DISCARD_PORT));
+        Ip peer = at.equals(ANY) ? Ip.v4(127, 0, 0, 1) : at;
+        datagrams.bind(address).connect(new InetSocketAddress(peer.toInetAddress(), DISCARD_PORT));
       }
       return socket;
     } catch (IOException taken) {
