@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ElectionNotice;
 import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.assembly.internal.ManagerRoster;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
@@ -39,6 +40,10 @@ final class MachinePower {
     SimulatedParts parts = cluster.options().parts();
     List<Reconciler> components = new ArrayList<>(parts.components());
     components.add(new RoleChanges(id -> takeOut(machine.name, id)));
+    SimulatedMembers members = cluster.membersIfAny();
+    if (members != null) {
+      components.add(new ManagerRoster(node -> members.observe(machine, node)));
+    }
     ManagerAssembly assembly =
         new ManagerAssembly(
             cluster.time(),
@@ -80,7 +85,7 @@ final class MachinePower {
   private Loop newLoop(SimulatedMachine machine, String suffix) {
     Loop loop = cluster.time().newLoop(machine.name + suffix);
     cluster.time().skew(loop, machine.skew);
-    return loop;
+    return cluster.membersIfAny() == null ? loop : new PausableLoop(loop, machine);
   }
 
   private CompletionStage<Void> takeOut(String asker, NodeId manager) {

@@ -57,6 +57,7 @@ final class MachineRoom {
 
   /** Tells which node a machine is. */
   void identify(SimulatedMachine machine, NodeId id) {
+    byId.values().remove(machine);
     machine.id = id;
     byId.put(id, machine);
   }

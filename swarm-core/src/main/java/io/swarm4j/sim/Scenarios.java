@@ -52,6 +52,7 @@ public final class Scenarios {
         addressExhaustion(),
         roleChanges(),
         convergence(),
+        ClusterStory.scenario(),
         forwarded(anything()),
         forwarded(operations()));
   }

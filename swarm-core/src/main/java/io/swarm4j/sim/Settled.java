@@ -21,6 +21,10 @@ final class Settled {
   /** What is still on its way; empty if nothing is. */
   static List<String> problems(SimulatedCluster cluster) {
     List<String> problems = new ArrayList<>();
+    SimulatedMembers members = cluster.membersIfAny();
+    if (members != null) {
+      problems.addAll(members.problems());
+    }
     if (cluster.leader() == null) {
       problems.add("no manager leads");
       return problems;

@@ -61,6 +61,7 @@ public final class SimulatedCluster implements AutoCloseable {
   private final Chance chance;
   private final Ids ids;
   private final FaultScript faults;
+  private @Nullable SimulatedMembers members;
 
   private SimulatedCluster(SimulationOptions options) {
     this.options = options;
@@ -130,6 +131,9 @@ public final class SimulatedCluster implements AutoCloseable {
 
   private void starting(String machine, TaskId task) {
     supervision.starting(machine, task);
+    if (members != null) {
+      members.workers().starting(machine, task);
+    }
   }
 
   private @Nullable Void enlist(Transaction tx) {
@@ -422,7 +426,11 @@ public final class SimulatedCluster implements AutoCloseable {
 
   /** Starts a machine whose engine does not run. */
   public void powerOn(String name) {
-    power.on(machine(name));
+    if (members != null) {
+      members.start(name);
+    } else {
+      power.on(machine(name));
+    }
   }
 
   /** Has the leader lose its leadership; it continues as a follower. */
@@ -445,10 +453,10 @@ public final class SimulatedCluster implements AutoCloseable {
     note("clock of " + name + " is off by " + skew);
     machine.skew = skew;
     if (machine.manager != null) {
-      time.skew(machine.manager.loop(), skew);
+      time.skew(PausableLoop.unwrap(machine.manager.loop()), skew);
     }
     if (machine.agentLoop != null) {
-      time.skew(machine.agentLoop, skew);
+      time.skew(PausableLoop.unwrap(machine.agentLoop), skew);
     }
   }
 
@@ -490,6 +498,23 @@ public final class SimulatedCluster implements AutoCloseable {
 
   Supervision supervision() {
     return supervision;
+  }
+
+  /** Its managers as members with one configuration; the first call switches all off. */
+  SimulatedMembers members() {
+    if (members == null) {
+      members = new SimulatedMembers(this, consensus);
+    }
+    return members;
+  }
+
+  @Nullable SimulatedMembers membersIfAny() {
+    return members;
+  }
+
+  /** A machine is another node from now on. */
+  void identify(SimulatedMachine machine, NodeId id) {
+    machines.identify(machine, id);
   }
 
   MachinePower power() {

@@ -10,6 +10,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,12 @@ final class SimulatedMachine {
 
   /** Whether its agent is ending its tasks, after which the power goes off. */
   boolean closing;
+
+  /** Whether its process is frozen. */
+  boolean paused;
+
+  /** What its process does when it is frozen no more. */
+  final List<Runnable> backlog = new ArrayList<>();
 
   List<? extends Reconciler> components = List.of();
   Duration skew = Duration.ZERO;

@@ -91,6 +91,10 @@ final class Supervision {
           invariant.check(commit, text -> breach(invariant.name(), text));
         }
         claims.check(commit);
+        SimulatedMembers members = cluster.membersIfAny();
+        if (members != null) {
+          members.workers().committed(commit);
+        }
       }
     } else if (enabled) {
       compare(machine, commit);
@@ -216,7 +220,7 @@ final class Supervision {
     unguarded.addAll(machine.runtime.tasks());
   }
 
-  private void breach(String invariant, String text) {
+  void breach(String invariant, String text) {
     if (violation == null) {
       violation = violation(invariant, text);
     }

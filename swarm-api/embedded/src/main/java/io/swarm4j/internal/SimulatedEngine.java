@@ -1,15 +1,20 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.Convergence;
+import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.Tally;
+import io.swarm4j.internal.workers.Declaration;
+import io.swarm4j.internal.workers.WorkerSpecs;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpecBuilder;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.allocator.AllocationCheck;
@@ -24,11 +29,12 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Supplies the simulator with the production reconcilers, admission rules and invariants. */
-public final class SimulatedEngine implements SimulatedParts {
+public final class SimulatedEngine implements SimulatedParts, SimulatedApplication {
   /** Room for a million tasks, and no part of the pools of overlays. */
   private static final String INGRESS = "172.16.0.0/12";
 
@@ -79,5 +85,26 @@ public final class SimulatedEngine implements SimulatedParts {
   @Override
   public boolean readmits(State newest, StoreObject written) {
     return Readmission.holds(newest, written);
+  }
+
+  /** Release 2 brings a new singleton, and release 3 more shards. */
+  @Override
+  public NodeDescription describe(NodeDescription member, int release) {
+    List<ServiceSpec> specs = new ArrayList<>();
+    specs.add(WorkerSpecs.singleton("billing"));
+    specs.add(WorkerSpecs.sharded("consume", release < 3 ? 3 : 4));
+    specs.add(
+        WorkerSpecs.scheduled(
+            "report", "*/" + JOB_PERIOD.toSeconds() + " * * * * *", ZoneOffset.UTC));
+    if (release > 1) {
+      specs.add(WorkerSpecs.singleton("audit"));
+    }
+    List<String> images = specs.stream().map(spec -> spec.task().container().image()).toList();
+    return member
+        .withImages(new NodeDescription.Images(images, false))
+        .withDeclared(
+            specs.stream()
+                .map(spec -> Declaration.encode(WorkerSpecs.versioned(spec, release + ".0")))
+                .toList());
   }
 }

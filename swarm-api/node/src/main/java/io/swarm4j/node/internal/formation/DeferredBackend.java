@@ -33,6 +33,8 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,8 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   private final Loop loop;
   private final Waiting waiting;
   private final Supplier<UnavailableException> absence;
-  private final Set<CompletableFuture<Host>> waits = new LinkedHashSet<>();
+  private final Set<CompletableFuture<Host>> waits =
+      Collections.newSetFromMap(new IdentityHashMap<>());
   private final Set<Watch> watches = new LinkedHashSet<>();
   private volatile @Nullable Host present;
   private boolean ended;

@@ -1,0 +1,60 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** A loop of a machine's process: what is due while the process is paused runs when it resumes. */
+record PausableLoop(Loop loop, SimulatedMachine machine) implements Loop {
+
+  /** The loop that virtual time knows. */
+  static Loop unwrap(Loop any) {
+    return any instanceof PausableLoop pausable ? pausable.loop : any;
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(() -> run(task));
+  }
+
+  @Override
+  public Timer schedule(Duration delay, Runnable task) {
+    AtomicBoolean cancelled = new AtomicBoolean();
+    Runnable unlessCancelled =
+        () -> {
+          if (!cancelled.get()) {
+            task.run();
+          }
+        };
+    Timer timer = loop.schedule(delay, () -> run(unlessCancelled));
+    return () -> {
+      cancelled.set(true);
+      timer.cancel();
+    };
+  }
+
+  private void run(Runnable task) {
+    if (machine.paused) {
+      machine.backlog.add(() -> execute(task));
+    } else {
+      task.run();
+    }
+  }
+
+  @Override
+  public Instant now() {
+    return loop.now();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return loop.isCurrent();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

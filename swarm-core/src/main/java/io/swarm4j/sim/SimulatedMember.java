@@ -1,0 +1,305 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.formation.internal.Formation;
+import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.Standing;
+import io.swarm4j.formation.internal.Standing.Activity;
+import io.swarm4j.formation.internal.Standing.Phase;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The process and the disk of one configured member, on which the real {@link Formation} runs. */
+final class SimulatedMember implements Formation.Member {
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LONGEST_STEP = Duration.ofMillis(400);
+
+  final SimulatedMachine machine;
+  private final SimulatedCluster cluster;
+  private final SimulatedMembers all;
+  private Disk disk = Disk.EMPTY;
+  private @Nullable Loop loop;
+  private @Nullable Formation formation;
+  private long instance;
+  private boolean manages;
+
+  /** The release of the application that it starts with. */
+  int release = 1;
+
+  /** What outlives the process. */
+  record Disk(Phase phase, @Nullable FormingSwarm swarm, @Nullable NodeId identity) {
+    static final Disk EMPTY = new Disk(Phase.EMPTY, null, null);
+
+    Disk in(Phase next) {
+      return new Disk(next, swarm, identity);
+    }
+  }
+
+  SimulatedMember(SimulatedCluster cluster, SimulatedMembers all, SimulatedMachine machine) {
+    this.cluster = cluster;
+    this.all = all;
+    this.machine = machine;
+  }
+
+  String name() {
+    return machine.name;
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  @Nullable NodeId identity() {
+    return disk.identity();
+  }
+
+  boolean isUp() {
+    return loop != null;
+  }
+
+  /** Whether its manager was started. */
+  boolean manages() {
+    return manages;
+  }
+
+  List<String> troubles() {
+    return isUp() && formation != null ? formation.troubles() : List.of("it does not run");
+  }
+
+  void start() {
+    if (isUp()) {
+      return;
+    }
+    cluster.note("member " + name() + " starts with release " + release + ", " + disk.phase());
+    instance = cluster.chance().nextLong();
+    loop = new PausableLoop(cluster.time().newLoop(name() + "-cluster"), machine);
+    formation = new Formation(loop, this);
+    if (disk.phase() != Phase.EMPTY) {
+      startManager();
+    }
+    formation.start();
+  }
+
+  /** Ends the process; the others see its connections close unless it ends {@code silently}. */
+  void kill(boolean silently) {
+    if (loop != null) {
+      loop.close();
+      loop = null;
+      stopManager(silently);
+      if (disk.phase() == Phase.ENTERING) {
+        replaceDisk(Disk.EMPTY);
+      }
+    }
+  }
+
+  /** Of a member whose manager does not run. */
+  void replaceDisk(Disk other) {
+    all.forgetLog(this);
+    disk = other;
+  }
+
+  /** Its swarm has got the engine, in which its machine has another identity. */
+  void identifyAs(NodeId id) {
+    disk = new Disk(disk.phase(), disk.swarm(), id);
+  }
+
+  private void startManager() {
+    manages = true;
+    all.startEngine(this);
+  }
+
+  private void stopManager(boolean silently) {
+    manages = false;
+    if (silently) {
+      cluster.power().off(machine, false);
+    } else {
+      cluster.power().halt(machine);
+    }
+  }
+
+  @Override
+  public Standing standing() {
+    String swarm = disk.swarm() == null ? "" : disk.swarm().id;
+    return new Standing(instance, all.list, disk.phase(), swarm, activity(), false);
+  }
+
+  private Activity activity() {
+    FormingSwarm swarm = disk.swarm();
+    if (!manages || swarm == null) {
+      return Activity.STOPPED;
+    }
+    if (all.hasEngine(swarm)) {
+      if (machine.manager == null) {
+        return Activity.LEADERLESS;
+      } else if (machine.manager.isLeading()) {
+        return Activity.LEADING;
+      }
+      return cluster.leaderFor(machine) == null ? Activity.LEADERLESS : Activity.FOLLOWING;
+    }
+    SimulatedMember leader = swarm.leader();
+    if (leader == null
+        || !swarm.hasVoter(this)
+        || !cluster.network().connects(name(), leader.name())) {
+      return Activity.LEADERLESS;
+    }
+    return equals(leader) ? Activity.LEADING : Activity.FOLLOWING;
+  }
+
+  @Override
+  public boolean seesAllMembers() {
+    FormingSwarm swarm = Objects.requireNonNull(disk.swarm());
+    if (all.hasEngine(swarm)) {
+      return machine.manager != null && Seats.areTaken(machine.manager.store().view(), all.list);
+    }
+    return activity() != Activity.LEADERLESS && swarm.size() >= all.list.size();
+  }
+
+  @Override
+  public CompletionStage<List<String>> addresses() {
+    return CompletableFuture.completedFuture(all.list.entries());
+  }
+
+  @Override
+  public CompletionStage<Standing> ask(String address) {
+    Disk own = disk;
+    return call(address, other -> CompletableFuture.completedFuture(other.standingFor(own)));
+  }
+
+  private Standing standingFor(Disk asker) {
+    boolean replaced =
+        name().equals(cluster.leaderName())
+            && asker.identity() != null
+            && all.hasEngine(asker.swarm())
+            && Seats.isReplaced(cluster.view(), asker.identity());
+    return replaced ? standing().replacingAsker() : standing();
+  }
+
+  /** A call over the network, whose result arrives on the loop of this life of the process. */
+  private <T> CompletionStage<T> call(
+      String address, Function<SimulatedMember, CompletionStage<T>> request) {
+    Loop own = Objects.requireNonNull(loop);
+    long caller = instance;
+    SimulatedMember other = all.at(address);
+    SimulatedNetwork.Channel back = cluster.network().channel(other.name(), name());
+    CompletableFuture<T> answer = new CompletableFuture<>();
+    Function<String, Runnable> fail =
+        why -> () -> answer.completeExceptionally(new UnavailableException(why));
+    own.schedule(CALL_LIMIT, fail.apply("no answer"));
+    Runnable serve =
+        () -> {
+          Objects.requireNonNull(other.formation).greetedBy(caller);
+          request
+              .apply(other)
+              .whenComplete(
+                  (value, failure) -> {
+                    Runnable end =
+                        failure == null ? () -> answer.complete(value) : fail.apply("refused");
+                    back.send(() -> own.execute(end));
+                  });
+        };
+    cluster
+        .network()
+        .channel(name(), other.name())
+        .send(
+            () -> {
+              if (other.loop == null) {
+                back.send(() -> own.execute(fail.apply("connection refused")));
+              } else {
+                other.loop.execute(serve);
+              }
+            });
+    return answer;
+  }
+
+  /** Something that takes a while, so that faults can come before its end. */
+  private <T> CompletionStage<T> later(Supplier<T> work) {
+    CompletableFuture<T> done = new CompletableFuture<>();
+    Objects.requireNonNull(loop)
+        .schedule(
+            cluster.chance().between(Duration.ZERO, LONGEST_STEP),
+            () -> {
+              try {
+                done.complete(work.get());
+              } catch (UnavailableException failed) {
+                done.completeExceptionally(failed);
+              }
+            });
+    return done;
+  }
+
+  private CompletionStage<?> step(Runnable work) {
+    return later(
+        () -> {
+          work.run();
+          return disk;
+        });
+  }
+
+  @Override
+  public CompletionStage<?> found(String ownAddress) {
+    FormingSwarm swarm = all.newSwarm(this);
+    NodeId id = cluster.ids().node();
+    return enter(new Disk(Phase.ENTERING, swarm, id), () -> swarm.add(this, id));
+  }
+
+  @Override
+  public CompletionStage<?> join(String leader, String ownAddress) {
+    return call(leader, other -> all.admit(other, this))
+        .thenCompose(admitted -> enter(admitted, () -> all.addVoter(this)));
+  }
+
+  private CompletionStage<?> enter(Disk entering, Runnable becomeVoter) {
+    disk = entering;
+    return step(() -> {
+          becomeVoter.run();
+          startManager();
+        })
+        .thenCompose(voter -> step(() -> disk = disk.in(Phase.FORMING)))
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null) {
+                empty();
+              }
+            });
+  }
+
+  private void empty() {
+    stopManager(false);
+    replaceDisk(Disk.EMPTY);
+  }
+
+  @Override
+  public CompletionStage<?> confirm() {
+    all.formed(this);
+    return step(() -> disk = disk.in(Phase.FORMED));
+  }
+
+  @Override
+  public CompletionStage<?> resume() {
+    return step(this::startManager);
+  }
+
+  @Override
+  public CompletionStage<?> discard(String why) {
+    cluster.note("member " + name() + " empties its disk: " + why);
+    return step(this::empty);
+  }
+
+  @Override
+  public void warn(String conflict) {
+    cluster.note("member " + name() + " warns: " + conflict);
+  }
+
+  @Override
+  public void failed(String reason) {
+    cluster.note("member " + name() + " tries again: " + reason);
+  }
+}

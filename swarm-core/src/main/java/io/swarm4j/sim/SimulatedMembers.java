@@ -1,0 +1,326 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.SimulatedApplication;
+import io.swarm4j.formation.internal.MemberList;
+import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.Standing.Activity;
+import io.swarm4j.formation.internal.Standing.Phase;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.ManagerStatus;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.sim.SimulatedMember.Disk;
+import io.swarm4j.store.Transaction;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The managers of a simulated swarm as members with one configuration, and what can happen to them.
+ *
+ * <p>All begin switched off, with empty disks. The swarms that they found are models ({@link
+ * FormingSwarm}). The first that is formed continues on the real engine, whose state is that of a
+ * swarm with all its managers and nothing else; a second one is a breach.
+ */
+final class SimulatedMembers {
+  final MemberList list;
+  private final SimulatedCluster cluster;
+  private final SimulatedConsensus consensus;
+  private final Map<String, SimulatedMember> members = new LinkedHashMap<>();
+  private final Map<String, Disk> lostDisks = new HashMap<>();
+  private final WorkerWatch workers;
+  private @Nullable FormingSwarm formed;
+  private int founded;
+
+  SimulatedMembers(SimulatedCluster cluster, SimulatedConsensus consensus) {
+    this.cluster = cluster;
+    this.consensus = consensus;
+    this.workers = new WorkerWatch(cluster);
+    for (String name : cluster.options().managerNames()) {
+      members.put(name, new SimulatedMember(cluster, this, cluster.machine(name)));
+      cluster.power().off(cluster.machine(name), false);
+    }
+    list = MemberList.of(members.values().stream().map(each -> each.machine.address).toList());
+  }
+
+  SimulatedMember named(String name) {
+    return Objects.requireNonNull(members.get(name), name);
+  }
+
+  SimulatedMember at(String address) {
+    return members.values().stream()
+        .filter(each -> each.machine.address.equals(address))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  WorkerWatch workers() {
+    return workers;
+  }
+
+  /** How many swarms were founded. */
+  int founded() {
+    return founded;
+  }
+
+  // What happens to them.
+
+  void start(String name) {
+    resume(name);
+    if (named(name).machine.closing) {
+      named(name).kill(false); // it takes too long
+    }
+    named(name).start();
+  }
+
+  /** Does nothing to a member that is entering, if the cluster could not do without its disk. */
+  void kill(String name, boolean silently) {
+    SimulatedMember member = named(name);
+    if (member.isUp() && (member.disk().phase() != Phase.ENTERING || canLose(member))) {
+      cluster.note("member " + name + " is killed");
+      member.kill(silently);
+      resume(name);
+    }
+  }
+
+  /** Closes a member in good order, and starts it with another release. */
+  void upgrade(String name, int release) {
+    SimulatedMember member = named(name);
+    member.release = release;
+    Runnable restart =
+        () -> {
+          kill(name, false);
+          start(name);
+        };
+    if (member.machine.isUp() && member.disk().phase() != Phase.ENTERING) {
+      workers.disturbed();
+      cluster.power().shutDown(member.machine, restart);
+    } else {
+      restart.run();
+    }
+  }
+
+  /** Kills a member and empties its disk, unless that would cost a complete swarm its quorum. */
+  void loseDisk(String name) {
+    if (canLose(named(name))) {
+      destroyDisk(name);
+    }
+  }
+
+  /** The same whatever it costs. */
+  void destroyDisk(String name) {
+    SimulatedMember member = named(name);
+    cluster.note("member " + name + " loses its disk");
+    member.kill(false);
+    resume(name);
+    if (member.disk().phase() != Phase.EMPTY) {
+      lostDisks.put(name, member.disk());
+    }
+    member.replaceDisk(Disk.EMPTY);
+  }
+
+  /** The same, but it gets the disk back that it has lost last, if that was replaced since. */
+  void restoreOldDisk(String name) {
+    Disk old = lostDisks.get(name);
+    if (old != null
+        && hasEngine(old.swarm())
+        && cluster.leader() != null
+        && cluster.view().node(Objects.requireNonNull(old.identity())) == null
+        && canLose(named(name))) {
+      destroyDisk(name);
+      cluster.note("member " + name + " gets an old disk back");
+      named(name).replaceDisk(old);
+    }
+  }
+
+  private boolean canLose(SimulatedMember member) {
+    FormingSwarm swarm = formed != null ? formed : member.disk().swarm();
+    if (swarm == null || (formed == null && swarm.size() < list.size())) {
+      return true;
+    }
+    return members.values().stream()
+            .filter(other -> !other.equals(member) && other.disk().phase() != Phase.ENTERING)
+            .filter(other -> formed != null ? hasVote(other) : swarm.hasVoter(other))
+            .count()
+        >= list.majority();
+  }
+
+  /** Freezes a member's process, as a long garbage collection does. */
+  void pause(String name) {
+    SimulatedMachine machine = named(name).machine;
+    if (named(name).isUp() && !machine.paused) {
+      cluster.note("member " + name + " is paused");
+      machine.paused = true;
+      cluster.supervision().losesAgent(machine);
+      cluster.network().mute(name);
+      cluster.network().deafen(name);
+    }
+  }
+
+  void resume(String name) {
+    SimulatedMachine machine = named(name).machine;
+    if (machine.paused) {
+      cluster.note("member " + name + " is paused no more");
+      machine.paused = false;
+      workers.resumed(name);
+      cluster.network().reconnect(name);
+      machine.backlog.forEach(Runnable::run);
+      machine.backlog.clear();
+    }
+  }
+
+  /** What is still on its way; empty if nothing is. */
+  List<String> problems() {
+    List<String> found = new ArrayList<>(workers.problems());
+    members.forEach(
+        (name, member) -> member.troubles().forEach(each -> found.add(name + ": " + each)));
+    if (cluster.view().nodes().size() != list.size()) {
+      found.add("the swarm has " + cluster.view().nodes().size() + " nodes");
+    }
+    return found;
+  }
+
+  // What their swarms do.
+
+  FormingSwarm newSwarm(SimulatedMember founder) {
+    FormingSwarm swarm = new FormingSwarm("s" + ++founded, cluster.network());
+    cluster.note("member " + founder.name() + " founds swarm " + swarm.id);
+    return swarm;
+  }
+
+  boolean hasEngine(@Nullable FormingSwarm swarm) {
+    return swarm != null && swarm.equals(formed);
+  }
+
+  /** A member lets the application use its swarm. */
+  void formed(SimulatedMember member) {
+    FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());
+    if (formed == null) {
+      cluster.note("swarm " + swarm.id + " is formed");
+      formed = swarm;
+      for (SimulatedMember each : members.values()) {
+        if (swarm.hasVoter(each)) {
+          each.identifyAs(each.machine.id);
+          startEngine(each);
+        } else {
+          consensus.crashed(each.name(), true);
+        }
+      }
+    } else if (!hasEngine(swarm)) {
+      cluster
+          .supervision()
+          .breach(
+              "there is never a second swarm",
+              member.name() + " uses swarm " + swarm.id + " after " + formed.id);
+    }
+  }
+
+  private boolean hasVote(SimulatedMember member) {
+    return hasEngine(member.disk().swarm())
+        && member.machine.id.equals(member.identity())
+        && consensus.isVoter(member.name());
+  }
+
+  void startEngine(SimulatedMember member) {
+    SimulatedMachine machine = member.machine;
+    if (member.manages() && hasVote(member) && !machine.isUp()) {
+      machine.role = NodeRole.MANAGER;
+      machine.runtime = cluster.newRuntime(machine);
+      if (cluster.options().parts() instanceof SimulatedApplication application) {
+        machine.runtime.describeAs(
+            application.describe(machine.runtime.describe(), member.release));
+      }
+      cluster.power().on(machine);
+    }
+  }
+
+  void forgetLog(SimulatedMember member) {
+    if (formed != null) {
+      consensus.crashed(member.name(), true);
+    }
+  }
+
+  /** What a leader does for a member that claims a place; fails if that is to ask again. */
+  CompletionStage<Disk> admit(SimulatedMember leader, SimulatedMember claimant) {
+    FormingSwarm swarm = leader.disk().swarm();
+    if (swarm == null || leader.standing().activity() != Activity.LEADING) {
+      return CompletableFuture.failedFuture(new UnavailableException("it does not lead"));
+    }
+    if (!hasEngine(swarm)) {
+      return claimant.disk().phase() != Phase.EMPTY || swarm.removeFormer(claimant)
+          ? CompletableFuture.failedFuture(new UnavailableException("it makes room"))
+          : CompletableFuture.completedFuture(
+              new Disk(Phase.ENTERING, swarm, cluster.ids().node()));
+    }
+    SimulatedMachine machine = claimant.machine;
+    return Objects.requireNonNull(leader.machine.manager)
+        .control()
+        .submit(
+            tx ->
+                Optional.ofNullable(
+                    Seats.claim(
+                        tx, list, machine.address, machine.name, spec -> node(tx, machine, spec))))
+        .thenApply(node -> new Disk(Phase.ENTERING, swarm, node.orElseThrow().id()));
+  }
+
+  private Node node(Transaction tx, SimulatedMachine machine, NodeSpec spec) {
+    ManagerStatus status = new ManagerStatus(false, false, machine.address);
+    return AgentAssembly.newNode(
+        cluster.ids().node(), machine.name, spec, machine.address, tx.now(), status);
+  }
+
+  /**
+   * Gives an admitted member its vote.
+   *
+   * @throws UnavailableException if it reaches no leader, or has lost its place again
+   */
+  void addVoter(SimulatedMember member) {
+    FormingSwarm swarm = Objects.requireNonNull(member.disk().swarm());
+    NodeId id = Objects.requireNonNull(member.identity());
+    if (!hasEngine(swarm)) {
+      SimulatedMember leader = swarm.leader();
+      if (leader == null || !cluster.network().connects(member.name(), leader.name())) {
+        throw new UnavailableException("no leader");
+      }
+      swarm.add(member, id);
+      return;
+    }
+    Node node = cluster.leader() == null ? null : cluster.view().node(id);
+    if (node == null
+        || node.spec().role() != NodeRole.MANAGER
+        || cluster.leaderFor(member.machine) == null) {
+      throw new UnavailableException("no leader has a place for it");
+    }
+    if (consensus.isVoter(member.name())) {
+      cluster
+          .supervision()
+          .breach("a lost disk has no vote", member.name() + " joins while its old node votes");
+    }
+    consensus.enter(member.name());
+    cluster.identify(member.machine, id);
+  }
+
+  /** What a leader sees of a manager, for its roster. */
+  ManagerStatus observe(SimulatedMachine leader, Node node) {
+    String name = cluster.machineOf(node.id());
+    boolean votes = name != null && consensus.isVoter(name);
+    boolean reachable =
+        name != null
+            && node.status().state() == NodeState.READY
+            && cluster.machine(name).manager != null
+            && cluster.network().connects(leader.name, name);
+    String address = Objects.requireNonNull(node.manager()).address();
+    return new ManagerStatus(node.id().equals(leader.id), reachable, address, votes ? address : "");
+  }
+}

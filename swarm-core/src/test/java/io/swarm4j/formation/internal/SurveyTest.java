@@ -1,0 +1,124 @@
+package io.swarm4j.formation.internal;
+
+import static io.swarm4j.formation.internal.Standing.Activity.FOLLOWING;
+import static io.swarm4j.formation.internal.Standing.Activity.LEADERLESS;
+import static io.swarm4j.formation.internal.Standing.Activity.LEADING;
+import static io.swarm4j.formation.internal.Standing.Activity.STOPPED;
+import static io.swarm4j.formation.internal.Standing.Phase.EMPTY;
+import static io.swarm4j.formation.internal.Standing.Phase.ENTERING;
+import static io.swarm4j.formation.internal.Standing.Phase.FORMED;
+import static io.swarm4j.formation.internal.Standing.Phase.FORMING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.formation.internal.Standing.Activity;
+import io.swarm4j.formation.internal.Standing.Phase;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** What the member with instance 1 concludes from the answers at a, b, c and d; null is silence. */
+class SurveyTest {
+  private MemberList members = MemberList.of(List.of("c", "a", "b"));
+
+  private Standing empty(long instance) {
+    return member(instance, EMPTY, "", STOPPED);
+  }
+
+  private Standing member(long instance, Phase phase, String swarm, Activity activity) {
+    return new Standing(instance, members, phase, swarm, activity, false);
+  }
+
+  private Survey survey(Standing... heard) {
+    SortedMap<String, Standing> answers = new TreeMap<>();
+    SortedMap<String, String> silent = new TreeMap<>();
+    Standing own = empty(1);
+    for (int i = 0; i < heard.length; i++) {
+      String address = String.valueOf((char) ('a' + i));
+      if (heard[i] == null) {
+        silent.put(address, "refused");
+      } else {
+        answers.put(address, heard[i]);
+        own = heard[i].instance() == 1 ? heard[i] : own;
+      }
+    }
+    return new Survey(own, answers, silent);
+  }
+
+  @Test
+  void onlyTheLowestAddressFoundsAndOnlyIfAllAreEmpty() {
+    assertThat(survey(empty(1), empty(2), empty(3)).shallFound()).isTrue();
+    assertThat(survey(empty(2), empty(1), empty(3)).shallFound()).isFalse();
+    assertThat(survey(empty(1), empty(2), null).shallFound()).isFalse();
+    for (Phase phase : List.of(ENTERING, FORMING, FORMED)) {
+      assertThat(survey(empty(1), empty(2), member(3, phase, "s", STOPPED)).shallFound()).isFalse();
+    }
+  }
+
+  @Test
+  void twoAddressesOfOneMemberCountOnceAndAreNamed() {
+    Survey survey = survey(empty(1), empty(2), empty(2));
+
+    assertThat(survey.shallFound()).isFalse();
+    assertThat(survey.conflicts())
+        .containsExactly("b and c are the same member: list each member once");
+  }
+
+  @Test
+  void aMemberThatIsNotListedNeitherFoundsNorJoins() {
+    Survey survey = survey(member(2, FORMED, "s", LEADING), empty(3), empty(4));
+
+    assertThat(survey.leaderToJoin()).isNull();
+    assertThat(survey.obstacles().toString()).contains("at none of the addresses [a, b, c]");
+  }
+
+  @Test
+  void aNameMustResolveToTheExpectedNumberAndAllOfItsAddressesMustAnswer() {
+    members = MemberList.named("app:2377", 3);
+
+    assertThat(survey(empty(1), empty(2)).shallFound()).isFalse();
+    assertThat(survey(empty(1), empty(2)).obstacles())
+        .containsExactly("waits for 1 more of 3 members: app:2377 resolves to [a, b]");
+    assertThat(survey(empty(1), empty(2), empty(3), null).shallFound()).isFalse();
+    assertThat(survey(empty(1), empty(2), empty(3), empty(4)).shallFound()).isTrue();
+  }
+
+  @Test
+  void aFormedSwarmIsJoinedWithoutTheOthersAndOneThatFormsOnlyWithAll() {
+    assertThat(survey(empty(1), member(2, FORMED, "s", LEADING), null).leaderToJoin())
+        .isEqualTo("b");
+    Standing forming = member(2, FORMING, "s", LEADING);
+    assertThat(survey(empty(1), forming, null).leaderToJoin()).isNull();
+    assertThat(survey(empty(1), forming, empty(3)).leaderToJoin()).isEqualTo("b");
+    assertThat(survey(empty(1), forming, member(3, FORMED, "t", STOPPED)).leaderToJoin()).isNull();
+  }
+
+  @Test
+  void ofTwoFormedSwarmsWithLeadersNoneIsJoinedAndBothAreNamed() {
+    Survey survey =
+        survey(empty(1), member(2, FORMED, "s1", LEADING), member(3, FORMED, "s2", LEADING));
+
+    assertThat(survey.leaderToJoin()).isNull();
+    assertThat(survey.conflicts().toString()).contains("b is of swarm s1", "c is of swarm s2");
+  }
+
+  @Test
+  void aSwarmThatFormsIsGivenUpOnlyIfTooFewHaveIt() {
+    Standing own = member(1, FORMING, "s", LEADERLESS);
+
+    assertThat(survey(own, empty(2), empty(3)).isDeadEnd()).isTrue();
+    assertThat(survey(own, empty(2), null).isDeadEnd()).isFalse();
+    assertThat(survey(own, empty(2), member(3, FORMING, "s", LEADERLESS)).isDeadEnd()).isFalse();
+    assertThat(survey(member(1, FORMING, "s", LEADING), empty(2), empty(3)).isDeadEnd()).isFalse();
+  }
+
+  @Test
+  void aDirectoryOfAnotherListResumesOnlyOnceNoOtherSwarmCanBeMeant() {
+    Standing own = member(1, FORMED, "s", STOPPED);
+
+    assertThat(survey(own, null, null).mayResume()).isFalse();
+    assertThat(survey(own, empty(2), member(3, FORMED, "t", FOLLOWING)).mayResume()).isFalse();
+    assertThat(survey(own, empty(2), empty(3)).mayResume()).isTrue();
+    assertThat(survey(own, member(2, FORMED, "s", STOPPED), null).mayResume()).isTrue();
+  }
+}
