@@ -154,7 +154,7 @@ class SwarmModeDifferenceTest {
   private static Set<String> documented() throws IOException {
     Path docs = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("differences.md");
     String all = Files.readString(docs);
-    String list = all.substring(all.indexOf("## Containers"), all.indexOf("## Compose files"));
+    String list = all.substring(all.indexOf("## Containers"), all.indexOf("## Answers of"));
     return Pattern.compile("`((?:container|service|task) [^`]+)`")
         .matcher(list)
         .results()

@@ -134,6 +134,20 @@ class ClientHabitsTest {
         .isEqualTo(now);
   }
 
+  @Test
+  void anUpdateThatChangesNothingClearsTheStatusOfAnEarlierRollback() {
+    create("app");
+    update("next");
+    fixture.swarm.services().rollback("web");
+    assertThat(fixture.swarm.services().await("web", Duration.ofSeconds(60))).isNotNull();
+    assertThat(fixture.get("/services/web").json().at("/UpdateStatus/State").asText())
+        .isEqualTo("rollback_completed");
+
+    update("app");
+
+    assertThat(fixture.get("/services/web").json().has("UpdateStatus")).isFalse();
+  }
+
   private void create(String image) {
     assertThat(fixture.post("/services/create", service(image)).status()).isEqualTo(201);
   }

@@ -218,8 +218,8 @@ public record NodesApi(Host host) implements Nodes {
                 throw new ConflictException(
                     "node "
                         + present.hostname()
-                        + " is a manager of this swarm; it must be demoted to worker before"
-                        + " removal");
+                        + " is a cluster manager and is a member of the raft cluster. It must be"
+                        + " demoted to worker before removal");
               }
               if (!force && present.status().state() == NodeState.READY) {
                 throw new ConflictException(

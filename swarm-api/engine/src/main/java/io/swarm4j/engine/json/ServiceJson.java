@@ -27,8 +27,10 @@ public final class ServiceJson {
       node.set("PreviousSpec", ServiceSpecJson.write(previous, false, view));
     }
     node.set("Endpoint", EndpointJson.endpoint(service, view));
-    if (service.updateStatus() != null) {
-      node.set("UpdateStatus", status(service.updateStatus()));
+    UpdateStatus status = service.updateStatus();
+    // An update that changes nothing has not been rolled back, whatever became of the one before.
+    if (status != null && !(service.repeated() && isOver(status.state()))) {
+      node.set("UpdateStatus", status(status));
     }
     if (service.job() != null) {
       ObjectNode job = node.putObject("JobStatus");
@@ -47,6 +49,10 @@ public final class ServiceJson {
       node.put("CompletedAt", Json.time(status.completedAt()));
     }
     return node.put("Message", status.message());
+  }
+
+  private static boolean isOver(UpdateStatus.State state) {
+    return state == UpdateStatus.State.COMPLETED || state == UpdateStatus.State.ROLLBACK_COMPLETED;
   }
 
   private static String state(UpdateStatus.State state) {

@@ -209,7 +209,7 @@ public final class LocalEngine implements AutoCloseable {
   /** Registries as it reaches them, with the logins of this machine. Connects when first used. */
   public ImageResolver registry() {
     return (image, login) ->
-        CompletableFuture.supplyAsync(this::connectedRegistry, loop::execute)
+        CompletableFuture.supplyAsync(this::connectedRegistry, loop)
             .thenCompose(connected -> connected.resolve(image, login));
   }
 
