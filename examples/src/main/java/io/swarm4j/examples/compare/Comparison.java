@@ -1,0 +1,158 @@
+package io.swarm4j.examples.compare;
+
+import io.swarm4j.examples.compare.Side.Answer;
+import io.swarm4j.examples.compare.Snapshot.Field;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Takes sequences to both swarms, and compares the answer and the state after each command. */
+final class Comparison {
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /** For how long states that are at rest and do not change may differ. */
+  private static final Duration AT_REST = Duration.ofSeconds(6);
+
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private final Side docker;
+  private final Side ours;
+  private final Declared declared;
+
+  Comparison(Side docker, Side ours, Declared declared) {
+    this.docker = docker;
+    this.ours = ours;
+    this.declared = declared;
+  }
+
+  /** A command of a sequence after which the two differ, and how. */
+  record Finding(int step, List<String> differences) {}
+
+  private record States(Snapshot dockers, Snapshot own) {}
+
+  /**
+   * Begins with empty swarms, and ends early once their states differ, or a roll-out cannot end:
+   * what further commands do to that is declared to differ.
+   */
+  List<Finding> run(List<Step> steps) throws IOException, InterruptedException {
+    List<Finding> findings = new ArrayList<>();
+    clear();
+    States states = new States(new Snapshot(docker), new Snapshot(ours));
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      if (declared.undoesNothing(step, states.own())) {
+        continue;
+      }
+      Process first = docker.begin(step);
+      Process second = ours.begin(step);
+      Answer theirs = docker.answer(first);
+      Answer own = ours.answer(second);
+      if (!step.onlyReads() && theirs.exit() == own.exit()) {
+        states = settled();
+      }
+      List<String> found = new ArrayList<>();
+      String expected = normal(theirs, states.dockers());
+      String said = normal(own, states.own());
+      if (!declared.agree(step, expected, said)) {
+        found.add(difference("answer", expected, said));
+      }
+      found.addAll(differences(states));
+      if (!found.isEmpty()) {
+        findings.add(new Finding(i, found));
+      }
+      if (theirs.exit() != own.exit()
+          || states.dockers().isStalled()
+          || states.own().isStalled()
+          || !differences(states).isEmpty()) {
+        break;
+      }
+    }
+    return findings;
+  }
+
+  void clear() throws InterruptedException {
+    long end = System.nanoTime() + PATIENCE.toNanos();
+    for (boolean theirs = false, own = false; ; Thread.sleep(POLL.toMillis())) {
+      theirs = theirs || docker.clear();
+      own = own || ours.clear();
+      if (theirs && own) {
+        return;
+      }
+      if (System.nanoTime() > end) {
+        throw new IllegalStateException(
+            (own ? "Docker" : "Swarm4J")
+                + " does not remove all that a sequence has made: "
+                + (own ? docker : ours).leftovers());
+      }
+    }
+  }
+
+  /** Waits until both are at rest and agree, or until that is not to be expected any more. */
+  private States settled() throws InterruptedException {
+    long begun = System.nanoTime();
+    long changed = begun;
+    List<String> before = List.of();
+    for (Duration pause = POLL; ; pause = pause.plus(POLL.dividedBy(2))) {
+      States states = new States(new Snapshot(docker), new Snapshot(ours));
+      List<String> found = differences(states);
+      long now = System.nanoTime();
+      boolean rests = states.dockers().isSettled() && states.own().isSettled();
+      changed = rests && found.equals(before) ? changed : now;
+      if ((rests && found.isEmpty())
+          || now - changed > AT_REST.toNanos()
+          || now - begun > PATIENCE.toNanos()) {
+        return states;
+      }
+      before = found;
+      Thread.sleep(pause.toMillis());
+    }
+  }
+
+  private List<String> differences(States states) {
+    Set<Field> all = new TreeSet<>(states.dockers().fields().keySet());
+    all.addAll(states.own().fields().keySet());
+    List<String> found = new ArrayList<>();
+    if (!states.dockers().isSettled() || !states.own().isSettled()) {
+      found.add(difference("activity", states.dockers().activity(), states.own().activity()));
+    }
+    for (Field field : all) {
+      String theirs = states.dockers().fields().getOrDefault(field, "");
+      String own = states.own().fields().getOrDefault(field, "");
+      if (!Objects.equals(theirs, own) && !declared.covers(field, theirs, own)) {
+        found.add(difference(field.toString(), theirs, own));
+      }
+    }
+    return found;
+  }
+
+  private static String difference(String where, String theirs, String own) {
+    Set<String> shared = new TreeSet<>(theirs.equals(own) ? List.of() : theirs.lines().toList());
+    shared.retainAll(own.lines().toList());
+    return where + "\n  Docker:  " + except(shared, theirs) + "\n  Swarm4J: " + except(shared, own);
+  }
+
+  private static String except(Set<String> shared, String text) {
+    String rest =
+        text.lines().filter(line -> !shared.contains(line)).collect(Collectors.joining(" | "));
+    return rest.isEmpty() ? "(nothing)" : rest;
+  }
+
+  /** The order of lines and the width of columns follow from ids. */
+  private static String normal(Answer answer, Snapshot state) {
+    return state
+            .normal(answer.text())
+            .replaceAll("(?m)^[0-9a-z]{12} ", "<id> ")
+            .replaceAll("(?m)(Started|Completed):.* ago$", "$1: <time>")
+            .lines()
+            .map(line -> line.strip().replaceAll("\\s+", " "))
+            .sorted()
+            .collect(Collectors.joining("\n"))
+        + "\nexit code "
+        + answer.exit();
+  }
+}

@@ -1,0 +1,67 @@
+package io.swarm4j.examples.compare;
+
+import io.swarm4j.examples.compare.Snapshot.Field;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The differences that {@code docs/differences.md} declares. */
+final class Declared {
+  private static final Pattern FIELD =
+      Pattern.compile(
+          "`((?:container|service|task|network|node|secret|config|swarm) [A-Z][\\w.-]*)`");
+
+  private static final Pattern POLICY =
+      Pattern.compile(
+          "(Update|Rollback)(Config| order):|Parallelism:|On failure:|Monitoring Period:|Max failure");
+  private static final String SUCCESS = "exit code 0";
+
+  private final List<String> fields;
+
+  /** Reads the fields that a page names, such as {@code container Config.Hostname}. */
+  Declared(String page) {
+    fields = FIELD.matcher(page).results().map(each -> each.group(1)).toList();
+  }
+
+  /** Whether a field may differ. */
+  boolean covers(Field field, String dockers, String ours) {
+    if (ours.startsWith(dockers + ", waits: ")) {
+      return true;
+    }
+    String name = field.kind() + " " + field.path();
+    if (name.startsWith("service UpdateStatus.")) {
+      // Tasks that should have been replaced show in their specs and containers.
+      return ours.isEmpty() && dockers.endsWith("completed") && !dockers.contains("rollback");
+    }
+    if (name.equals("network IPAM.Config")) {
+      boolean ownGateway = ours.contains("IPRange") || !ours.contains("Gateway");
+      return ours.isEmpty() || (ownGateway && withoutGateway(dockers).equals(withoutGateway(ours)));
+    }
+    return fields.stream().anyMatch(each -> name.equals(each) || name.startsWith(each + "."));
+  }
+
+  private static String withoutGateway(String pools) {
+    return pools.replaceAll("Gateway=[^,]*, ", "");
+  }
+
+  /** Whether a command rolls back an update that has changed nothing. */
+  boolean undoesNothing(Step step, Snapshot before) {
+    List<String> words = step.words();
+    return (words.get(1).equals("rollback") || words.contains("--rollback"))
+        && before.repeatsSpec(words.get(words.size() - 1));
+  }
+
+  /** Whether two answers say the same. Engines differ in capitals from version to version. */
+  boolean agree(Step step, String dockers, String ours) {
+    boolean bothRefuse = !dockers.endsWith(SUCCESS) && !ours.endsWith(SUCCESS);
+    return dockers.equalsIgnoreCase(ours)
+        || (bothRefuse && ours.contains("(expected: "))
+        || ours.contains("ReplicatedJob.totalCompletions: '0'")
+        || (step.words().contains("--pretty")
+            && !ours.contains("UpdateConfig:")
+            && withoutPolicies(dockers).equals(ours.lines().toList()));
+  }
+
+  private static List<String> withoutPolicies(String inspection) {
+    return inspection.lines().filter(line -> !POLICY.matcher(line).lookingAt()).toList();
+  }
+}

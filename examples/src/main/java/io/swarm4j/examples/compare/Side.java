@@ -1,0 +1,142 @@
+package io.swarm4j.examples.compare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.zerodep.ZerodepDockerHttpClient;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A swarm of one node as its user has it: by the docker command line and the Engine API. */
+final class Side implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+  private final String address;
+  private final Path folder;
+  private final DockerHttpClient http;
+  private final JsonNode settings;
+
+  /**
+   * Of the node that answers at an address.
+   *
+   * @param folder for the command line's settings and output
+   */
+  Side(String address, Path folder) throws IOException {
+    this.address = address;
+    this.folder = Files.createDirectories(folder);
+    this.http =
+        new ZerodepDockerHttpClient.Builder()
+            .dockerHost(URI.create(address))
+            .responseTimeout(PATIENCE)
+            .build();
+    this.settings = get("/swarm").path("Spec");
+  }
+
+  /** What a command has printed, on both streams, and its exit code. */
+  record Answer(int exit, String text) {}
+
+  /** Begins a command; {@link #answer} follows. */
+  Process begin(Step step) throws IOException {
+    List<String> words =
+        new ArrayList<>(List.of("docker", "--config", folder.toString(), "-H", address));
+    words.addAll(step.words());
+    Process process =
+        new ProcessBuilder(words)
+            .redirectErrorStream(true)
+            .redirectOutput(folder.resolve("output").toFile())
+            .start();
+    try (OutputStream input = process.getOutputStream()) {
+      input.write(step.input().getBytes(UTF_8));
+    }
+    return process;
+  }
+
+  Answer answer(Process process) throws IOException, InterruptedException {
+    if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      process.destroyForcibly();
+      return new Answer(-1, "no end within " + PATIENCE.toSeconds() + " s");
+    }
+    return new Answer(process.exitValue(), Files.readString(folder.resolve("output")));
+  }
+
+  /** What the Engine API answers; a missing node if it refuses. */
+  JsonNode get(String path) {
+    return send(Request.builder().method(Request.Method.GET), path);
+  }
+
+  /** Asks for the removal of all that sequences make; whether nothing was there. */
+  boolean clear() {
+    boolean clean = removeAll("services", "ID");
+    for (JsonNode task : get("/tasks")) {
+      clean &= Snapshot.isInert(task);
+    }
+    clean = clean && get("/containers/json").isEmpty();
+    clean = clean && removeAll("secrets", "ID") && removeAll("configs", "ID");
+    clean = clean && removeAll("networks", "Id");
+    if (clean) {
+      JsonNode node = get("/nodes").path(0);
+      ObjectNode plain = JSON.createObjectNode().put("Role", "manager");
+      update("/nodes/" + node.path("ID").asText(), node, plain.put("Availability", "active"));
+      update("/swarm", get("/swarm"), settings);
+    }
+    return clean;
+  }
+
+  /** What keeps it from being empty. */
+  String leftovers() {
+    return "tasks "
+        + get("/tasks").findValues("Status")
+        + ", networks "
+        + get("/networks").findValuesAsText("Name");
+  }
+
+  private boolean removeAll(String kind, String id) {
+    boolean none = true;
+    for (JsonNode each : get("/" + kind)) {
+      if (!kind.equals("networks") || Snapshot.isUsersNetwork(each)) {
+        none = false;
+        send(
+            Request.builder().method(Request.Method.DELETE),
+            "/" + kind + "/" + each.path(id).asText());
+      }
+    }
+    return none;
+  }
+
+  private void update(String path, JsonNode present, JsonNode spec) {
+    send(
+        Request.builder()
+            .method(Request.Method.POST)
+            .putHeader("Content-Type", "application/json")
+            .bodyBytes(spec.toString().getBytes(UTF_8)),
+        path + "/update?version=" + present.at("/Version/Index").asLong());
+  }
+
+  private JsonNode send(Request.Builder request, String path) {
+    try (DockerHttpClient.Response response = http.execute(request.path(path).build())) {
+      byte[] body = response.getBody().readAllBytes();
+      return response.getStatusCode() == 200 ? JSON.readTree(body) : MissingNode.getInstance();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(address + path, failure);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    http.close();
+  }
+}
