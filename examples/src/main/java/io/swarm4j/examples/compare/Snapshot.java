@@ -121,11 +121,11 @@ final class Snapshot {
                 new Field("tasks", service, "Status"), all.stream().sorted().toList().toString()));
     running.forEach(
         (service, task) -> {
-            String id = task.at("/Status/ContainerStatus/ContainerID").asText();
-            JsonNode container = side.get("/containers/" + id + "/json");
-            add("task", service, "Spec", task.path("Spec"));
-            add("container", service, "Config", container.path("Config"));
-            add("container", service, "HostConfig", container.path("HostConfig"));
+          String id = task.at("/Status/ContainerStatus/ContainerID").asText();
+          JsonNode container = side.get("/containers/" + id + "/json");
+          add("task", service, "Spec", task.path("Spec"));
+          add("container", service, "Config", container.path("Config"));
+          add("container", service, "HostConfig", container.path("HostConfig"));
         });
   }
 

@@ -112,7 +112,8 @@ public final class OwnedFolders {
         : "";
   }
 
-  private static Path record(Path folder) {
+  /** The file beside a folder that names its owner. */
+  public static Path record(Path folder) {
     return folder.resolveSibling(folder.getFileName() + SUFFIX);
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.agent.ImageNames;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.internal.Folders;
+import io.swarm4j.internal.OwnedFolders;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.model.Check;
@@ -124,6 +125,7 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     public void opened(Path memory) {
       List<Path> all = new ArrayList<>(folders);
       all.add(memory);
+      all.add(OwnedFolders.record(memory));
       guard.start(all);
     }
 
