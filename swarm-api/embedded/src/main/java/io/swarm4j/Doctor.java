@@ -5,7 +5,8 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Compares the listeners, endpoints, maps, devices and name servers of every data plane with the
- * state of the swarm, and names each difference. Thread-safe.
+ * state of the swarm, tries the data path to other machines, and names each difference.
+ * Thread-safe.
  */
 public interface Doctor {
 

@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeId;
@@ -17,8 +18,28 @@ import java.util.function.Supplier;
  */
 public interface NodeNetwork {
 
-  /** The address that other nodes, and clients of published ports, use to reach the node. */
+  /**
+   * The address that other nodes, and clients of published ports, use to reach the node; empty if
+   * that is the one which a node that is a process advertises.
+   */
   String address();
+
+  /**
+   * Names the IP address to which other nodes send the traffic of tasks, which may be translated. A
+   * node that is a process calls this before it creates the runtime, and when the address changes.
+   *
+   * @throws ConflictException if the data plane cannot use it; by default any but its own
+   */
+  default void useDataPath(String address) {
+    if (!address.equals(address())) {
+      throw new ConflictException(
+          "the data plane of this node is at "
+              + address()
+              + ", not at "
+              + address
+              + ": leave that address out, or start the node with it as the one to advertise");
+    }
+  }
 
   /**
    * What the spec of a network needs and this data plane does not support, with the reason. Does

@@ -28,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *     networks keep clear of them
  * @param declared the specs of the workers that it declares, encoded: they may need a higher
  *     feature level than the swarm has
+ * @param dataPathAddress where other nodes send the packets of overlays, and probes of that path;
+ *     empty if they send to the address in its status, and it takes no probes
  */
 @RecordBuilder
 public record NodeDescription(
@@ -44,7 +46,8 @@ public record NodeDescription(
     @Nullable Relay relay,
     @Nullable Images images,
     List<Subnet> hostSubnets,
-    List<Payload> declared)
+    List<Payload> declared,
+    String dataPathAddress)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -139,7 +142,8 @@ public record NodeDescription(
         relay,
         null,
         List.of(),
-        List.of());
+        List.of(),
+        "");
   }
 
   public NodeDescription {
@@ -152,6 +156,7 @@ public record NodeDescription(
     declared = Copies.list(declared);
     stuckRemovals = Copies.list(stuckRemovals);
     hostSubnets = Copies.list(hostSubnets);
+    dataPathAddress = Copies.or(dataPathAddress, "");
     trouble = Copies.or(trouble, "");
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);
   }

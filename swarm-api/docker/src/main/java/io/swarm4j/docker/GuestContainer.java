@@ -371,7 +371,8 @@ final class GuestContainer implements Container {
     Answer answer =
         new GuestEndpoints(runtime.engine()).connect(container, places.get(0), asked, task);
     if (answer.status() == 200) {
-      KernelNetworking.await(follow(container), "the addresses of services");
+      Objects.requireNonNull(runtime.kernel())
+          .await(follow(container), "the addresses of services");
     }
     return answer;
   }

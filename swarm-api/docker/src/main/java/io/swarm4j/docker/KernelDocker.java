@@ -5,6 +5,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.PortProblem;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
@@ -19,6 +20,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,17 +44,19 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   public static final String NETWORK_PREFIX = "swarm4j-";
 
   private final EngineAddress engine;
-  private final Ip address;
+  private final @Nullable Ip address;
   private final NetworkNamespace namespace;
   private final Runnable enter;
+  private volatile @Nullable Ip dataPath;
   private volatile PullPolicy pull = PullPolicy.MISSING;
   private volatile @Nullable SwarmSocket socket;
   private volatile @Nullable KernelPlaneSession session;
 
   private KernelDocker(
-      EngineAddress engine, Ip address, NetworkNamespace namespace, Runnable enter) {
+      EngineAddress engine, @Nullable Ip address, NetworkNamespace namespace, Runnable enter) {
     this.engine = engine;
     this.address = address;
+    this.dataPath = address;
     this.namespace = namespace;
     this.enter = enter;
   }
@@ -67,10 +71,15 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
     return KernelPlane.linkAddress(address);
   }
 
+  /** On this machine, for a node that is a process: at that node's addresses, as they change. */
+  public static KernelDocker on(EngineAddress engine) {
+    return new KernelDocker(engine, null, NetworkNamespace.OWN, () -> {});
+  }
+
   /**
    * On this machine.
    *
-   * @param address the machine's address on the network between the nodes
+   * @param address the machine's address on the network between the nodes; it may be translated
    */
   public static KernelDocker on(EngineAddress engine, Ip address) {
     return new KernelDocker(engine, address, NetworkNamespace.OWN, () -> {});
@@ -100,11 +109,16 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
 
   @Override
   public Runtime create(NodeOptions options, Time time, Loop agentLoop) {
+    Ip at = dataPath;
+    Check.of("KernelDocker")
+        .that(at != null, "address", "", "an address: a node of an embedded swarm has none itself")
+        .orThrow();
     KernelPlane.require(namespace);
     DockerRuntime.Builder containers =
         DockerRuntime.builder(time, options.name()).engine(engine).pull(pull).swarmSocket(socket);
     KernelPlaneSession begun =
-        new KernelPlaneSession(containers, address, namespace, enter, options, time);
+        new KernelPlaneSession(
+            containers, Objects.requireNonNull(at), namespace, enter, options, time);
     session = begun;
     return new ClosingRuntime(begun.runtime(), begun::describe, begun::leave);
   }
@@ -127,7 +141,20 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
 
   @Override
   public String address() {
-    return address.toString();
+    return Objects.toString(address, "");
+  }
+
+  @Override
+  public void useDataPath(String newAddress) {
+    Ip at = Ip.parse(newAddress);
+    Check.of("SwarmNode")
+        .that(at.isV4(), "dataAddress", at, "an IPv4 address: overlays run over IPv4")
+        .orThrow();
+    dataPath = at;
+    KernelPlaneSession open = session;
+    if (open != null) {
+      open.moveTo(at);
+    }
   }
 
   @Override

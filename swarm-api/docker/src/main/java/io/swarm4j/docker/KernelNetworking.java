@@ -225,12 +225,22 @@ final class KernelNetworking implements ContainerNetworking {
     }
   }
 
-  static <T> T await(CompletionStage<T> stage, String what) {
+  <T> T await(CompletionStage<T> stage, String what) {
     try {
       return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException | ExecutionException failed) {
+    } catch (TimeoutException late) {
+      String obstacle = node.isDone() ? node.join().obstacle() : "";
       throw EngineFailures.startFailed(
-          "the node's data plane did not provide " + what + ": " + failed);
+          "the node's data plane did not provide "
+              + what
+              + " within "
+              + PATIENCE.toSeconds()
+              + " s: "
+              + (obstacle.isEmpty() ? "run swarm4j doctor on that node" : obstacle));
+    } catch (ExecutionException failed) {
+      Throwable cause = Objects.requireNonNullElse(failed.getCause(), failed);
+      throw EngineFailures.startFailed(
+          "the node's data plane did not provide " + what + ": " + cause.getMessage());
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw EngineFailures.startFailed("interrupted while waiting for " + what);

@@ -37,6 +37,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +49,10 @@ final class KernelPlaneSession {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
   private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
   private static final Duration ROUTES_CHECK = Duration.ofSeconds(2);
+  private static final Duration OBSTACLE_AFTER = Duration.ofSeconds(8);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
-  private final String address;
+  private final DataPathSocket path;
   private final Runnable enter;
   private final Loop loop;
   private final Loop survey;
@@ -60,6 +62,7 @@ final class KernelPlaneSession {
   private final AddressHolders holders = new AddressHolders();
   private final CompletableFuture<KernelNode> node = new CompletableFuture<>();
   private volatile @Nullable KernelNameSockets names;
+  private volatile @Nullable DataPathProbes probes;
   private volatile @Nullable AutoCloseable watch;
   private volatile Supplier<List<PortProblem>> problems = List::of;
 
@@ -70,7 +73,6 @@ final class KernelPlaneSession {
       Runnable enter,
       NodeOptions options,
       Time time) {
-    this.address = address.toString();
     this.enter = enter;
     String name = "swarm-" + options.name();
     loop = time.newLoop(name + "-network");
@@ -83,6 +85,7 @@ final class KernelPlaneSession {
         containers
             .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets))
             .build();
+    path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     survey = time.newLoop(name + "-routes");
     watchRoutes(namespace);
   }
@@ -93,7 +96,20 @@ final class KernelPlaneSession {
 
   /** Adds to what the runtime says of the node. */
   NodeDescription describe(NodeDescription description) {
-    return hostSubnets.complete(description);
+    NodeDescription all = hostSubnets.complete(description);
+    String trouble = probes == null ? "" : probes().trouble();
+    String between = all.trouble().isEmpty() || trouble.isEmpty() ? "" : "; ";
+    return all.withDataPathAddress(path.wanted().toString())
+        .withTrouble(all.trouble() + between + trouble);
+  }
+
+  /** Other nodes send to another address from now on. */
+  void moveTo(Ip address) {
+    path.moveTo(address);
+  }
+
+  private DataPathProbes probes() {
+    return Objects.requireNonNull(probes, "the node has not begun");
   }
 
   /** Blocks. Looks less often at a router with very many routes. */
@@ -126,6 +142,7 @@ final class KernelPlaneSession {
   private void unfollow() {
     Closeables.quietly(watch);
     Closeables.quietly(names);
+    path.close();
     survey.close();
     loop.close();
   }
@@ -137,12 +154,14 @@ final class KernelPlaneSession {
     KernelNode made =
         new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
     DnsServer server =
-        DnsServer.builder(address, new Discovery(states), holders, Chance.secure())
+        DnsServer.builder(path.wanted().toString(), new Discovery(states), holders, Chance.secure())
             .upstreams(ResolvConf::nameServers)
             .askers(new DnsClients(id, states, made))
             .onThread(enter)
             .build();
     names = new KernelNameSockets(server, loop);
+    probes = new DataPathProbes(id, states, path, loop);
+    path.tell(probes()::receive, made::refresh);
     loop.execute(() -> follow(made, start, states, feed));
     loop.schedule(FLUSH_CHECK, this::watchForFlush);
     loop.schedule(WEAR_CHECK, this::watchForWear);
@@ -209,7 +228,7 @@ final class KernelPlaneSession {
 
   /** What differs, or differed, of the kernel and of the name server. */
   CompletionStage<List<Difference>> diagnose(boolean repair) {
-    return node.thenCompose(made -> made.diagnose(repair))
+    return node.thenCompose(made -> diagnose(made, repair))
         .thenApply(
             kernel -> {
               List<Difference> found = new ArrayList<>(kernel);
@@ -225,6 +244,27 @@ final class KernelPlaneSession {
             });
   }
 
+  /** The data path is tried last, since a repair may open it. */
+  private CompletionStage<List<Difference>> diagnose(KernelNode made, boolean repair) {
+    CompletableFuture<List<Difference>> hindered = new CompletableFuture<>();
+    loop.schedule(
+        OBSTACLE_AFTER,
+        () -> {
+          String why = made.obstacle();
+          if (!why.isEmpty()) {
+            hindered.complete(
+                List.of(new Difference("data plane", "in force", why, "it is tried each second")));
+          }
+        });
+    return made.diagnose(repair)
+        .applyToEither(hindered, found -> found)
+        .thenCompose(
+            kernel ->
+                probes()
+                    .check()
+                    .thenApply(paths -> Stream.concat(kernel.stream(), paths.stream()).toList()));
+  }
+
   List<PortProblem> portProblems() {
     return problems.get();
   }
@@ -238,7 +278,7 @@ final class KernelPlaneSession {
     String hostname = self == null ? "" : self.hostname();
     List<PortProblem> found = new ArrayList<>();
     for (PublishedPort port : made.held()) {
-      Ip at = port.bind() == null ? Ip.parse(address) : port.bind();
+      Ip at = port.bind() == null ? path.local() : port.bind();
       for (Service service : view.services()) {
         boolean publishes =
             service.endpoint().ports().stream()

@@ -90,6 +90,23 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
+  void theDoctorNamesTheDirectionInWhichAFirewallBlocksTheDataPath() {
+    String rule = " INPUT -p udp --dport 4789 -s " + HOSTS.host(0).address() + " -j DROP";
+    String way = "from m1 at " + HOSTS.host(0).address() + " to w1 at " + HOSTS.host(1).address();
+    HOSTS.host(1).shell("iptables -I" + rule);
+    try {
+      assertThat(swarm.doctor().check())
+          .flatExtracting(Diagnosis::differences)
+          .hasSize(2)
+          .allMatch(found -> found.remedy().startsWith("open UDP port 4789 " + way));
+    } finally {
+      HOSTS.host(1).shell("iptables -D" + rule);
+    }
+
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+  }
+
+  @Test
   void rulesThatAFirewallHasFlushedComeBackByThemselves() {
     HOSTS.host(1).shell("nft delete table ip swarm4j");
 

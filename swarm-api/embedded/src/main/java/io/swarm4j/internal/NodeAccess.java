@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.Faults;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Runtime;
@@ -27,6 +28,11 @@ public interface NodeAccess {
 
   /** The runtimes of the nodes that run in this process. */
   Map<NodeId, Runtime> runtimes();
+
+  /** Tries the connections to other machines that the data plane does not try by itself. */
+  default CompletionStage<List<Diagnosis>> tryPeers() {
+    return CompletableFuture.completedFuture(List.of());
+  }
 
   /** Whether each node is a process with a certificate and a disk of its own. */
   default boolean areProcesses() {

@@ -130,6 +130,15 @@ public class NodeCommand implements Callable<Integer> {
   private @Nullable String advertise;
 
   @Option(
+      names = "--data-path-addr",
+      paramLabel = "ADDR",
+      converter = Readers.Host.class,
+      description =
+          "The address or interface for the traffic of tasks between nodes (default: the advertised"
+              + " one).")
+  private @Nullable String dataPath;
+
+  @Option(
       names = "--engine",
       paramLabel = "SOCKET",
       description = "Serves the Docker Engine API of this node on a unix socket.")
@@ -276,6 +285,9 @@ public class NodeCommand implements Callable<Integer> {
     }
     if (advertise != null) {
       builder.advertise(advertise);
+    }
+    if (dataPath != null) {
+      builder.dataAddress(dataPath);
     }
     runtime.applyTo(builder, data, images, forTasks);
     return builder;

@@ -69,6 +69,17 @@ final class Readers {
     return setting;
   }
 
+  /** Reads an address or an interface without a port. */
+  static final class Host implements ITypeConverter<String> {
+    @Override
+    public String convert(String text) {
+      if (text.matches("[^:]*:\\d+|\\[.*]:\\d+")) {
+        throw new TypeConversionException("'" + text + "' has a port; name the address alone");
+      }
+      return new Address().convert(text);
+    }
+  }
+
   /** Reads the name of a node. */
   static final class Name implements ITypeConverter<String> {
     @Override

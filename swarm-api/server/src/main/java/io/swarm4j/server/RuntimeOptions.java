@@ -7,13 +7,10 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.docker.PullPolicy;
 import io.swarm4j.docker.SwarmSocket;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.time.RealTime;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -90,8 +87,7 @@ final class RuntimeOptions {
     builder.images(images);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
-      builder.runtime(
-          kernelDocker(engine, builder.advertisedHost()).pull(pull).swarmSocket(socket));
+      builder.runtime(kernelDocker(engine).pull(pull).swarmSocket(socket));
     } else if (kind(images) == RuntimeKind.PROCESS) {
       builder.runtime(
           (options, time, loop) -> ProcessRuntime.builder(time, data.resolve("runtime")).build());
@@ -153,16 +149,11 @@ final class RuntimeOptions {
     return kind(images) == RuntimeKind.DOCKER ? EngineAddress.of(dockerHost) : null;
   }
 
-  private static KernelDocker kernelDocker(@Nullable EngineAddress engine, String address) {
+  private static KernelDocker kernelDocker(@Nullable EngineAddress engine) {
     if (engine == null) {
       throw new TypeConversionException(
           "--data-plane kernel carries the networks of containers: use it with --runtime docker");
     }
-    try {
-      return KernelDocker.on(engine, Ip.of(InetAddress.getByName(address)));
-    } catch (UnknownHostException unknown) {
-      throw new UnavailableException(
-          "the address to advertise, " + address + ", is not known here", unknown);
-    }
+    return KernelDocker.on(engine);
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.Doctor;
 import io.swarm4j.internal.Host;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Implements {@link Doctor} on the data plane of this process. */
 public record DoctorApi(Host host) implements Doctor {
@@ -16,7 +17,7 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> checkAsync() {
-    return UpdateCall.send(() -> host.forUsers(host.network().diagnose(false)));
+    return UpdateCall.send(() -> host.forUsers(diagnose(false)));
   }
 
   @Override
@@ -26,6 +27,14 @@ public record DoctorApi(Host host) implements Doctor {
 
   @Override
   public CompletionStage<List<Diagnosis>> repairAsync() {
-    return UpdateCall.send(() -> host.forUsers(host.network().diagnose(true)));
+    return UpdateCall.send(() -> host.forUsers(diagnose(true)));
+  }
+
+  private CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
+    return host.network()
+        .diagnose(repair)
+        .thenCombine(
+            host.nodes().tryPeers(),
+            (planes, peers) -> Stream.concat(planes.stream(), peers.stream()).toList());
   }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.Forwarder;
@@ -37,6 +38,7 @@ record ManagerBackend(
     LeaderStreams leaderStreams,
     AuditCalls audits,
     BooleanSupplier connected,
+    PeerCheck peers,
     Waiting waiting)
     implements StateAccess, NodeAccess {
   @Override
@@ -76,6 +78,11 @@ record ManagerBackend(
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {
     return state.nodes().size() == 1 ? runtime.unanswerable(spec) : List.of();
+  }
+
+  @Override
+  public CompletionStage<List<Diagnosis>> tryPeers() {
+    return peers.run();
   }
 
   @Override

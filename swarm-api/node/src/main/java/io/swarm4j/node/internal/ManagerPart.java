@@ -301,7 +301,8 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** The facade's access to this manager; once, after {@link #listen}. */
-  ManagerBackend backend(Runtime runtime, ManagerClient client, BooleanSupplier connected) {
+  ManagerBackend backend(
+      Runtime runtime, ManagerClient client, BooleanSupplier connected, PeerCheck peers) {
     resources.own(reads); // closed first: its readers wait for the manager's loop
     return new ManagerBackend(
         this,
@@ -310,6 +311,7 @@ public final class ManagerPart implements AutoCloseable {
         new LeaderStreams(client, this::leader),
         new AuditCalls(client, self, () -> audit.part(settings.hostname())),
         connected,
+        peers,
         new Waiting(settings.time()));
   }
 

@@ -25,6 +25,7 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
+import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.pki.NodeTls;
@@ -183,7 +184,8 @@ public final class MemberNode implements AutoCloseable {
       plane.add(settings.hostname(), network);
     }
     WorkerBackend local =
-        new WorkerBackend(tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime));
+        new WorkerBackend(
+            tasks.state(), agent.ownStreams(), Map.of(identity().node(), runtime), peerCheck());
     worker =
         resources.own(
             new WorkerPart(
@@ -256,6 +258,10 @@ public final class MemberNode implements AutoCloseable {
     }
   }
 
+  private PeerCheck peerCheck() {
+    return new PeerCheck(identity().node(), state::view, settings.time());
+  }
+
   private @Nullable ManagerNetwork managerNetwork() {
     ManagerPart part = manager;
     return part == null ? null : part.network();
@@ -264,7 +270,7 @@ public final class MemberNode implements AutoCloseable {
   /** Where the tasks of this node are reached. */
   private String address(@Nullable NodeNetwork network, Memory memory) {
     if (network != null) {
-      return network.address();
+      return DataPlanes.place(network, settings);
     }
     if (!memory.address().isEmpty()) {
       return memory.address();
@@ -324,7 +330,7 @@ public final class MemberNode implements AutoCloseable {
       throw failed;
     }
     manager = part;
-    ManagerBackend backend = part.backend(runtime, client, () -> agent.hasSession());
+    ManagerBackend backend = part.backend(runtime, client, () -> agent.hasSession(), peerCheck());
     host = new Host(engineOptions(), watchLoop, backend, backend, part.network());
     hostListener.accept(host);
     followOnceCaughtUp(part);

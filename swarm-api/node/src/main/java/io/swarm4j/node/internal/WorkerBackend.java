@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.Diagnosis;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.dispatcher.Manager;
@@ -12,6 +13,7 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,7 +25,8 @@ import java.util.function.Function;
  * @param tasks its own ones, with their services and networks
  * @param streams to these tasks
  */
-record WorkerBackend(FollowedState tasks, NodeStreams streams, Map<NodeId, Runtime> runtimes)
+record WorkerBackend(
+    FollowedState tasks, NodeStreams streams, Map<NodeId, Runtime> runtimes, PeerCheck peers)
     implements StateAccess, NodeAccess {
 
   /** Why a worker does not do what it is asked for. */
@@ -42,6 +45,11 @@ record WorkerBackend(FollowedState tasks, NodeStreams streams, Map<NodeId, Runti
   @Override
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return CompletableFuture.failedFuture(noManager());
+  }
+
+  @Override
+  public CompletionStage<List<Diagnosis>> tryPeers() {
+    return peers.run();
   }
 
   @Override

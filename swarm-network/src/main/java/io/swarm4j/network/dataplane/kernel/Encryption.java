@@ -49,6 +49,11 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
 
   /** One direction under one key. */
   private record Association(Ip from, Ip to, int spi, String material) {
+    /** As a host sees it that has one of the two addresses only by translation. */
+    Association between(Ip source, Ip destination) {
+      return new Association(source, destination, spi, material);
+    }
+
     static Association of(Ip from, Ip to, OverlayKey key) {
       try {
         Mac mac = Mac.getInstance("HmacSHA256");
@@ -84,10 +89,11 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
   /**
    * Works it out.
    *
-   * @param node the node's address on the network between the nodes
+   * @param node the node's address, as other nodes know it
+   * @param local that of its host, which differs if the other is translated
    * @param port the port of VXLAN
    */
-  static Encryption of(Ip node, int port, KernelConfig config) {
+  static Encryption of(Ip node, Ip local, int port, KernelConfig config) {
     TreeSet<Ip> peers = new TreeSet<>();
     config.overlays().stream()
         .filter(Overlay::encrypted)
@@ -101,7 +107,10 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
     for (Ip peer : peers) {
       for (OverlayKey key : config.keys()) {
         for (Association each :
-            new Association[] {Association.of(node, peer, key), Association.of(peer, node, key)}) {
+            new Association[] {
+              Association.of(node, peer, key).between(local, peer),
+              Association.of(peer, node, key).between(peer, local)
+            }) {
           states.put(each.id(), each.content());
         }
       }
@@ -109,7 +118,7 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
           String.format(
               Locale.ROOT,
               "src %s/32 dst %s/32 proto udp dport %d dir out mark 0x%x mask 0xffffffff",
-              node,
+              local,
               peer,
               port,
               MARK),
@@ -117,7 +126,7 @@ record Encryption(Map<String, String> states, Map<String, String> policies) {
               Locale.ROOT,
               "priority %d tmpl %s reqid %d mode transport",
               PRIORITY,
-              Association.of(node, peer, encrypting).id(),
+              Association.of(node, peer, encrypting).between(local, peer).id(),
               MARK));
     }
     return new Encryption(states, policies);

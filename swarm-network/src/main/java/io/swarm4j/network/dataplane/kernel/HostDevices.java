@@ -22,11 +22,16 @@ final class HostDevices {
   private static final int DEFAULT_MTU = 1500;
 
   private final NamespaceTools host;
-  private final Ip node;
+  private Ip node;
 
   HostDevices(NamespaceTools host, Ip node) {
     this.host = host;
     this.node = node;
+  }
+
+  /** Counts from the next {@link #replace} on. */
+  void sendFrom(Ip address) {
+    node = address;
   }
 
   /** Puts those of overlays in the place of whatever there is of ours. */
@@ -43,9 +48,7 @@ final class HostDevices {
       } else {
         ip.add(OverlayDevices.setLinkAddress(overlay));
       }
-      if (bridge == null
-          || !present.containsKey(overlay.vxlan())
-          || !usesPort(overlay.vxlan(), port)) {
+      if (bridge == null || !present.containsKey(overlay.vxlan()) || !fits(overlay.vxlan(), port)) {
         ip.addAll(OverlayDevices.createVxlan(overlay, node, port, overlay.mtu(mtu())));
         fresh.add(overlay.vxlan());
       } else {
@@ -63,10 +66,13 @@ final class HostDevices {
     }
   }
 
-  /** An earlier swarm may have left the device, with a port of its own. */
-  private boolean usesPort(String vxlan, int port) {
+  /** An earlier swarm may have left the device with its own port, or the node has moved since. */
+  private boolean fits(String vxlan, int port) {
     return host.lines("ip", "-d", "link", "show", "dev", vxlan).stream()
-        .anyMatch(words -> after(words, "dstport", "").equals(Integer.toString(port)));
+        .anyMatch(
+            words ->
+                after(words, "dstport", "").equals(Integer.toString(port))
+                    && after(words, "local", "").equals(node.toString()));
   }
 
   /** Makes and changes them; what has gone is left to {@link #removeGone}. */
@@ -148,7 +154,10 @@ final class HostDevices {
     String listing = host.run("ip", "-o", "addr", "show", "to", node + "/32");
     String[] words = listing.split("\\s+");
     if (words.length < 2) {
-      throw new KernelException("no interface of this node has its address " + node);
+      throw new KernelException(
+          "this host does not have the node's address "
+              + node
+              + ", and no route by which that could be translated; restart the node with an address of its host in the setting advertise or data-path-addr");
     }
     String link = host.run("ip", "-o", "link", "show", "dev", words[1]);
     int outer = Integer.parseInt(after(link.split("\\s+"), "mtu", Integer.toString(DEFAULT_MTU)));

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +64,7 @@ public final class KernelNode {
   private volatile List<Overlay> overlays = List.of();
   private volatile Set<MissingInterface> missing = Set.of();
   private volatile Map<TaskId, Outlook> outlooks = Map.of();
+  private volatile String obstacle = "";
   private long generation;
   private boolean dirty = true;
   private @Nullable KernelConfig applying;
@@ -115,6 +117,16 @@ public final class KernelNode {
     apply();
   }
 
+  /** Puts the newest state in force again, as the host is now. */
+  public void refresh() {
+    loop.execute(() -> reset(view));
+  }
+
+  /** Why the newest state is not in force; empty if nothing is known to hinder that. */
+  public String obstacle() {
+    return obstacle;
+  }
+
   /** The host's interfaces with their addresses, for ports that are open on some of them. */
   private void lookForInterfaces() {
     plane.interfaces().thenAccept(found -> loop.execute(() -> learn(found)));
@@ -154,6 +166,8 @@ public final class KernelNode {
 
   private void finish(KernelConfig config, long asOf, @Nullable Throwable failure) {
     applying = null;
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    obstacle = cause == null ? "" : String.valueOf(cause.getMessage());
     if (failure == null) {
       List<String> before = bridges();
       overlays = config.overlays();
@@ -428,7 +442,7 @@ public final class KernelNode {
         .thenApply(
             found -> {
               if (repair && !found.isEmpty()) {
-                loop.execute(() -> reset(view));
+                refresh();
               }
               return found;
             });

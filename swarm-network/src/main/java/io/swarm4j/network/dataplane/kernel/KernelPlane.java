@@ -103,6 +103,30 @@ public final class KernelPlane implements AutoCloseable {
     return config.revision();
   }
 
+  /**
+   * Changes the node's end of the data path; the next configuration is put in place as a whole.
+   *
+   * @param local the address of the host from which overlays send
+   * @param advertised the one to which other nodes send; another if it is translated
+   * @param probePort the UDP port of the host that gets those datagrams for the port of overlays
+   *     which begin with {@link #probeHeader}; 0 for none
+   */
+  public void useDataPath(Ip local, Ip advertised, int probePort) {
+    loop.execute(
+        () -> {
+          kernel.useDataPath(local, advertised, probePort);
+          if (reservations != null) {
+            reservations.moveTo(local);
+          }
+          certain = false;
+        });
+  }
+
+  /** How a datagram begins that tries the data path. */
+  public static byte[] probeHeader() {
+    return ProbeChain.header();
+  }
+
   private void reserve(KernelConfig config) {
     if (reservations != null) {
       reservations.follow(config);

@@ -14,7 +14,6 @@ final class KernelState {
   private static final Logger log = LoggerFactory.getLogger(KernelState.class);
 
   private final NamespaceTools host;
-  private final Ip node;
   private final int defaultPort;
   private final HostDevices devices;
   private final TaskNamespaces tasks;
@@ -23,12 +22,17 @@ final class KernelState {
   private final HostFirewall firewall;
   private final HostRouting routing;
 
+  private Ip node;
+  private Ip local;
+  private int probes;
+
   /** Whether the kernel can do what {@link StaleFlows} needs. */
   private boolean movesFlows;
 
   KernelState(NetworkNamespace namespace, Ip node, int defaultPort, CommandRunner commands) {
     this.host = new NamespaceTools(namespace, commands);
     this.node = node;
+    this.local = node;
     this.defaultPort = defaultPort;
     this.devices = new HostDevices(host, node);
     this.tasks = new TaskNamespaces(host);
@@ -36,6 +40,14 @@ final class KernelState {
     this.ipsec = new Ipsec(namespace, commands);
     this.firewall = new HostFirewall(host);
     this.routing = new HostRouting(host);
+  }
+
+  /** See {@link KernelPlane#useDataPath}; counts from the next {@link #replace} on. */
+  void useDataPath(Ip own, Ip advertised, int probePort) {
+    node = advertised;
+    local = own;
+    probes = probePort;
+    devices.sendFrom(own);
   }
 
   HostDevices devices() {
@@ -66,13 +78,17 @@ final class KernelState {
     routing.put(config.overlays());
     tryToAdd(FlowTimeouts.inHost(), "half-closed connections get no answer after a minute");
     tryToAdd(DroppedQueries.create(), "a firewall that drops queries for names goes unnoticed");
+    if (probes != 0) {
+      tryToAdd(
+          ProbeChain.create(port(config), probes), "this node seems unreachable to the doctor");
+    }
     followFlows(NatTable.ofHost(config));
     firewall.open();
     tasks.replace(config.tasks(), movesFlows);
   }
 
   private Encryption encryption(KernelConfig config) {
-    return Encryption.of(node, port(config), config);
+    return Encryption.of(node, local, port(config), config);
   }
 
   private int port(KernelConfig config) {

@@ -109,7 +109,8 @@ final class OverlayDevices {
             + node
             + " dstport "
             + port
-            + " nolearning proxy",
+            + " nolearning proxy"
+            + (overlay.encrypted() ? " noudpcsum" : ""), // no translation can correct it within ESP
         "link set " + vxlan + " master " + overlay.bridge() + " up");
   }
 

@@ -38,9 +38,7 @@ final class Overlays {
   /** What of a node is of importance to others: where it is. */
   private record Place(String address, List<Attachment> attachments) {
     static @Nullable Place of(@Nullable StoreObject object) {
-      return object instanceof Node node
-          ? new Place(node.status().address(), node.attachments())
-          : null;
+      return object instanceof Node node ? new Place(dataPath(node), node.attachments()) : null;
     }
   }
 
@@ -177,8 +175,11 @@ final class Overlays {
 
   private static @Nullable Ip underlayAddress(State state, NodeId id) {
     Node other = state.node(id);
-    return other == null || other.status().address().isEmpty()
-        ? null
-        : Ip.parse(other.status().address());
+    return other == null || dataPath(other).isEmpty() ? null : Ip.parse(dataPath(other));
+  }
+
+  private static String dataPath(Node node) {
+    String own = node.description().dataPathAddress();
+    return own.isEmpty() ? node.status().address() : own;
   }
 }

@@ -30,13 +30,18 @@ final class PortReservations implements AutoCloseable {
   private static final int NAME_SERVER_PORT = 53;
   private static final int DISCARD_PORT = 9;
 
-  private final Ip node;
+  private Ip node;
   private final Map<PublishedPort, NetworkChannel> sockets = new HashMap<>();
   private List<PublishedPort> followed = List.of();
   private boolean closed;
 
   PortReservations(Ip node) {
     this.node = node;
+  }
+
+  /** For the ports that are reserved from now on. */
+  void moveTo(Ip address) {
+    node = address;
   }
 
   /** Reserves the ports of a configuration, and no others. */

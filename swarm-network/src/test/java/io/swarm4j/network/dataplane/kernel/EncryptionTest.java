@@ -51,7 +51,22 @@ class EncryptionTest {
   }
 
   private static Encryption at(Ip node, KernelConfig config) {
-    return Encryption.of(node, PORT, config);
+    return Encryption.of(node, node, PORT, config);
+  }
+
+  @Test
+  void aNodeWhoseAddressIsTranslatedHasTheSameSecretsUnderThatOfItsHost() {
+    KernelConfig config = config(true, keys(1, 3), B);
+    Encryption plain = at(A, config);
+
+    Encryption translated = Encryption.of(A, Ip.parse("192.168.0.5"), PORT, config);
+
+    assertThat(translated.states().values())
+        .containsExactlyInAnyOrderElementsOf(plain.states().values());
+    assertThat(translated.states().keySet())
+        .allMatch(id -> plain.states().containsKey(id.replace("192.168.0.5", A.toString())))
+        .allMatch(id -> id.contains("192.168.0.5"));
+    assertThat(translated.policies().toString()).doesNotContain(A.toString());
   }
 
   @Test

@@ -75,7 +75,11 @@ public final class OperatorRoutes {
                     .forEach(
                         difference ->
                             found.add(
-                                each.place() + (repair ? ", repaired: " : ": ") + difference));
+                                each.place()
+                                    + (repair && difference.remedy().isEmpty()
+                                        ? ", repaired: "
+                                        : ": ")
+                                    + difference));
               }
               return text(verdict(found));
             });

@@ -280,6 +280,11 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   @Override
+  public CompletionStage<List<Diagnosis>> tryPeers() {
+    return orElse(host -> host.nodes().tryPeers(), CompletableFuture.completedFuture(List.of()));
+  }
+
+  @Override
   public Map<String, String> nodeAddresses() {
     return orElse(host -> host.nodes().nodeAddresses(), Map.of());
   }

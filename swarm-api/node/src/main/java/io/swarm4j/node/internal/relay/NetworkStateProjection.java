@@ -88,7 +88,10 @@ public final class NetworkStateProjection {
 
   private static NodeDescription description(NodeDescription told) {
     NodeDescription name =
-        NodeDescription.UNKNOWN.withHostname(told.hostname()).withPlatform(told.platform());
+        NodeDescription.UNKNOWN
+            .withHostname(told.hostname())
+            .withPlatform(told.platform())
+            .withDataPathAddress(told.dataPathAddress());
     NodeDescription.Relay relay = told.relay();
     return relay == null ? name : name.withRelay(relay);
   }

@@ -1,0 +1,238 @@
+package io.swarm4j.docker;
+
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelPlane;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tries the data path between this node and the others, with datagrams that take the way of the
+ * overlays' packets: the same addresses, port and firewalls. Thread-safe.
+ *
+ * <p>A check asks each node for an answer. Besides, nodes greet each other unasked, so that a check
+ * can tell which direction is blocked.
+ */
+final class DataPathProbes {
+  private static final Logger LOG = LoggerFactory.getLogger(DataPathProbes.class);
+
+  static final Duration GREETING_PERIOD = Duration.ofSeconds(2);
+
+  /** Longer than two periods, so that one lost greeting misleads no check. */
+  static final Duration CHECK_LIMIT = Duration.ofSeconds(5);
+
+  /** After this long without any packet, an address counts as not translated. */
+  static final Duration SILENCE_LIMIT = Duration.ofSeconds(10);
+
+  /** A header, a kind, and the ids of sender and receiver. */
+  static final int BYTES = KernelPlane.probeHeader().length + 1 + 4 * Long.BYTES;
+
+  private static final Duration REPEAT = Duration.ofMillis(250);
+  private static final int GREETED_AT_ONCE = 16;
+  private static final byte GREETING = 0;
+  private static final byte REQUEST = 1;
+  private static final byte ANSWER = 2;
+
+  /** This node's end of the data path. */
+  interface End {
+    /** Where other nodes send to. */
+    Ip advertised();
+
+    /** The address of its host; another one if that is translated. */
+    Ip local();
+
+    /** Does not block; the datagram may be lost. */
+    void send(InetSocketAddress to, byte[] datagram);
+  }
+
+  private record Peer(NodeId id, String name, Ip address) {}
+
+  private final NodeId self;
+  private final Supplier<View> states;
+  private final End end;
+  private final Loop loop;
+  private final Map<NodeId, Instant> heard = new HashMap<>();
+  private final Map<NodeId, Instant> answered = new HashMap<>();
+  private int greeted;
+  private @Nullable Ip confirmed;
+  private @Nullable Instant silentSince;
+  private volatile String trouble = "";
+
+  DataPathProbes(NodeId self, Supplier<View> states, End end, Loop loop) {
+    this.self = self;
+    this.states = states;
+    this.end = end;
+    this.loop = loop;
+    loop.schedule(GREETING_PERIOD, this::greet);
+  }
+
+  /** That the node's address seems to lead nowhere; empty if it does not. */
+  String trouble() {
+    return trouble;
+  }
+
+  /** Those that take probes, beginning after this node, so that all are greeted equally. */
+  private List<Peer> peers() {
+    List<Peer> peers = new ArrayList<>();
+    for (Node node : states.get().nodes()) {
+      Peer peer = peer(node);
+      if (peer != null
+          && !node.id().equals(self)
+          && node.status().state() == Node.NodeState.READY) {
+        peers.add(peer);
+      }
+    }
+    peers.sort(
+        Comparator.comparing((Peer each) -> each.id().compareTo(self) < 0).thenComparing(Peer::id));
+    return peers;
+  }
+
+  private static @Nullable Peer peer(@Nullable Node node) {
+    if (node == null || node.description().dataPathAddress().isEmpty()) {
+      return null;
+    }
+    try {
+      return new Peer(node.id(), node.hostname(), Ip.parse(node.description().dataPathAddress()));
+    } catch (InvalidSpecException malformed) {
+      return null;
+    }
+  }
+
+  private synchronized void greet() {
+    loop.schedule(GREETING_PERIOD, this::greet);
+    List<Peer> peers = peers();
+    for (int i = 0; i < Math.min(GREETED_AT_ONCE, peers.size()); i++) {
+      greeted = (greeted + 1) % peers.size();
+      send(peers.get(greeted), GREETING);
+    }
+    heard.keySet().removeIf(id -> states.get().node(id) == null);
+    answered.keySet().retainAll(heard.keySet());
+    if (peers.isEmpty() || !isInDoubt()) {
+      silentSince = null;
+      trouble = "";
+    } else if (silentSince == null) {
+      silentSince = loop.now();
+    } else if (trouble.isEmpty() && !loop.now().isBefore(silentSince.plus(SILENCE_LIMIT))) {
+      trouble = untranslated().toString();
+      LOG.warn(trouble);
+    }
+  }
+
+  private boolean isInDoubt() {
+    return !end.advertised().equals(end.local()) && !end.advertised().equals(confirmed);
+  }
+
+  private void send(Peer peer, byte kind) {
+    ByteBuffer datagram = ByteBuffer.allocate(BYTES).put(KernelPlane.probeHeader()).put(kind);
+    datagram.putLong(self.hi()).putLong(self.lo()).putLong(peer.id().hi()).putLong(peer.id().lo());
+    end.send(new InetSocketAddress(peer.address().toInetAddress(), port()), datagram.array());
+  }
+
+  private int port() {
+    return states.get().cluster().spec().effectiveDataPathPort();
+  }
+
+  /** Takes a datagram. Answers go to the address in the state, never to the one it came from. */
+  synchronized void receive(ByteBuffer datagram) {
+    if (datagram.remaining() < BYTES) {
+      return;
+    }
+    byte kind = datagram.position(datagram.position() + KernelPlane.probeHeader().length).get();
+    NodeId from = new NodeId(datagram.getLong(), datagram.getLong());
+    NodeId to = new NodeId(datagram.getLong(), datagram.getLong());
+    Peer sender = to.equals(self) ? peer(states.get().node(from)) : null;
+    if (sender == null) {
+      return;
+    }
+    heard.put(from, loop.now());
+    confirmed = end.advertised();
+    if (kind == REQUEST) {
+      send(sender, ANSWER);
+    } else if (kind == ANSWER) {
+      answered.put(from, loop.now());
+    }
+  }
+
+  /** Asks all nodes that are ready; completes with a finding for each one that does not answer. */
+  synchronized CompletionStage<List<Difference>> check() {
+    List<Peer> peers = peers();
+    Peer own = peer(states.get().node(self));
+    boolean alone = states.get().nodes().size() == 1;
+    CompletableFuture<List<Difference>> found = new CompletableFuture<>();
+    ask(alone && own != null && isInDoubt() ? List.of(own) : peers, loop.now(), found);
+    return found;
+  }
+
+  private synchronized void ask(
+      List<Peer> peers, Instant began, CompletableFuture<List<Difference>> found) {
+    List<Peer> silent = peers.stream().filter(peer -> !since(answered, peer, began)).toList();
+    if (silent.isEmpty()) {
+      found.complete(List.of());
+    } else if (loop.now().isBefore(began.plus(CHECK_LIMIT))) {
+      silent.forEach(peer -> send(peer, REQUEST));
+      loop.schedule(REPEAT, () -> ask(silent, began, found));
+    } else if (isInDoubt()) {
+      found.complete(List.of(untranslated()));
+    } else {
+      Instant settled = began.plus(REPEAT); // what was under way before says nothing
+      found.complete(
+          silent.stream().map(peer -> blocked(peer, since(heard, peer, settled))).toList());
+    }
+  }
+
+  private static boolean since(Map<NodeId, Instant> last, Peer peer, Instant began) {
+    return !last.getOrDefault(peer.id(), Instant.MIN).isBefore(began);
+  }
+
+  private Difference blocked(Peer peer, boolean arrives) {
+    String here = name() + " at " + end.advertised();
+    String there = peer.name() + " at " + peer.address();
+    String open = "open UDP port " + port() + " from ";
+    return arrives
+        ? new Difference(
+            "data path to node " + there,
+            "open",
+            "packets from there arrive, but those from here do not",
+            open + here + " to " + there + ", and check that this address leads to " + peer.name())
+        : new Difference(
+            "data path to node " + there,
+            "open",
+            "no packets arrive from there",
+            open + there + " to " + here + ", and back");
+  }
+
+  private Difference untranslated() {
+    return new Difference(
+        "address " + end.advertised() + " of node " + name(),
+        "its own, or translated to it",
+        "its host does not have it, and no packet that is sent there has arrived",
+        "restart the node with an address of its host, such as "
+            + end.local()
+            + ", in the setting advertise or data-path-addr, or have the address translated to that"
+            + " one and open UDP port "
+            + port());
+  }
+
+  private String name() {
+    Node own = states.get().node(self);
+    return own == null ? self.toString() : own.hostname();
+  }
+}

@@ -1,0 +1,78 @@
+package io.swarm4j.node.internal;
+
+import io.swarm4j.Diagnosis;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription.Relay;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.node.internal.rpc.HostPort;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadFactory;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tries the data path of a swarm in user space, for the doctor: connects to the relay of each other
+ * machine's nodes, and to its own if there is no other node to try that.
+ */
+record PeerCheck(NodeId self, Supplier<View> states, Time time) {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /** Completes with one diagnosis if a connection fails, else with none. */
+  CompletionStage<List<Diagnosis>> run() {
+    View view = states.get();
+    Node own = view.node(self);
+    Relay here = own == null ? null : own.description().relay();
+    if (own == null || here == null) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    ThreadFactory threads = time.newThreads("swarm-" + own.hostname() + "-doctor");
+    List<CompletableFuture<@Nullable Difference>> tries = new ArrayList<>();
+    for (Node node : view.nodes()) {
+      Relay there = node.description().relay();
+      if (there != null
+          && node.status().state() == Node.NodeState.READY
+          && (view.nodes().size() == 1 || !there.machine().equals(here.machine()))) {
+        tries.add(
+            CompletableFuture.supplyAsync(
+                () -> connect(node.hostname(), there.address()),
+                work -> threads.newThread(work).start()));
+      }
+    }
+    return CompletableFuture.allOf(tries.toArray(CompletableFuture[]::new))
+        .thenApply(
+            done -> {
+              List<Difference> found =
+                  tries.stream().map(CompletableFuture::join).filter(Objects::nonNull).toList();
+              long revision = view.revision();
+              return found.isEmpty()
+                  ? List.of()
+                  : List.of(new Diagnosis(own.hostname(), revision, revision, found, ""));
+            });
+  }
+
+  private static @Nullable Difference connect(String node, String address) {
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(HostPort.parse(address).resolve(), (int) LIMIT.toMillis());
+      return null;
+    } catch (IOException | InvalidSpecException failed) {
+      return new Difference(
+          "data path to node " + node + " at " + address,
+          "open",
+          "no connection from here (" + failed.getMessage() + ")",
+          "open that TCP port; if the address is not of that node's host and not translated to it,"
+              + " restart the node with the right one in the setting advertise or data-path-addr");
+    }
+  }
+}
