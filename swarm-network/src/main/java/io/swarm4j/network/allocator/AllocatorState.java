@@ -70,7 +70,7 @@ final class AllocatorState {
                       cooled.run();
                       work.accept(later);
                     }));
-    services = new ServiceBook(networks, waiters);
+    services = new ServiceBook(networks, waiters, options.firstDynamicPort());
     tasks = new TaskBook(networks, services, tx, options.addressForEveryTask());
     nodes = new NodeBook(networks);
     addressForEveryNode = options.addressForEveryNode();

@@ -27,14 +27,15 @@ import org.jspecify.annotations.Nullable;
 
 /** What services hold: published ports, virtual addresses, fixed addresses for their tasks. */
 final class ServiceBook {
-  private final PortAllocator ports = new PortAllocator();
+  private final PortAllocator ports;
   private final Map<ServiceId, List<VirtualIp>> virtualIps = new HashMap<>();
   private final Map<ServiceId, List<VirtualIp>> reservations = new HashMap<>();
   private final Map<ServiceId, Shortage> shortages = new HashMap<>();
   private final NetworkBook networks;
   private final Waiters waiters;
 
-  ServiceBook(NetworkBook networks, Waiters waiters) {
+  ServiceBook(NetworkBook networks, Waiters waiters, int firstDynamicPort) {
+    this.ports = new PortAllocator(firstDynamicPort);
     this.networks = networks;
     this.waiters = waiters;
   }

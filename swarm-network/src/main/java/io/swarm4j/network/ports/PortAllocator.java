@@ -40,8 +40,13 @@ public final class PortAllocator {
 
   /** No port published. */
   public PortAllocator() {
+    this(DYNAMIC_FIRST);
+  }
+
+  /** No port published; dynamic ones are chosen from {@code first} on. */
+  public PortAllocator(int first) {
     for (Protocol protocol : Protocol.values()) {
-      spaces.put(protocol, new Space());
+      spaces.put(protocol, new Space(first));
     }
   }
 
@@ -244,7 +249,11 @@ public final class PortAllocator {
     final Map<Integer, ServiceId> ingress = new HashMap<>();
     final Map<Integer, List<ServiceId>> onHosts = new HashMap<>();
     final BitSet busy = new BitSet();
-    int cursor = DYNAMIC_FIRST;
+    int cursor;
+
+    Space(int first) {
+      cursor = first;
+    }
 
     void add(PortSpec port, ServiceId service) {
       if (port.published() == 0) {

@@ -123,6 +123,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
     Loop watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
     this.network = new EmbeddedNetwork(options, watchLoop, this::view);
+    resources.own(network.lease());
     this.host = new Host(options, watchLoop, this, this, network);
     resources.own(host.taskAccess());
   }

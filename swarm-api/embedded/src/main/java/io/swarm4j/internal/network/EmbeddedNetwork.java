@@ -13,6 +13,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.network.allocator.AllocatorOptions;
 import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dataplane.ServedNames;
 import io.swarm4j.network.dataplane.SharedNames;
@@ -44,6 +45,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   private final Discovery discovery;
   private final NodeNetworks nodeNetworks;
   private final MachinePlane plane;
+  private final DynamicPortLease dynamicPorts;
   private volatile NetworkSurroundings surroundings;
   private volatile AddressPlan addresses = AddressPlan.none();
 
@@ -56,6 +58,8 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.nodeNetworks = new NodeNetworks(loop, views, Duration.ZERO);
     this.plane = new MachinePlane(name, options.time(), options.localhost(), Neighbours.NONE);
     this.surroundings = NodeNetworks.around(ofFirstNodes(options));
+    boolean shared = options.network() && options.block() == null && !LoopbackLease.isSupported();
+    this.dynamicPorts = shared ? DynamicPortLease.take() : DynamicPortLease.NONE;
   }
 
   /** The data planes that the runtimes of a swarm's first nodes bring. */
@@ -79,7 +83,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   @Override
   public AllocatorOptions allocation() {
-    return allocation(options);
+    return allocation(options).withFirstDynamicPort(dynamicPorts.first());
   }
 
   /**
@@ -103,6 +107,11 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
       nodeNetworks.add(node.name(), network);
     }
     return network;
+  }
+
+  /** What it holds from its construction on, also if it is never started. */
+  public AutoCloseable lease() {
+    return dynamicPorts;
   }
 
   @Override

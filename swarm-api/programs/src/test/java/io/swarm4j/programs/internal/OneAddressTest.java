@@ -87,6 +87,9 @@ class OneAddressTest {
               LauncherDiscoveryRequestBuilder.request()
                   .selectors(
                       DiscoverySelectors.selectClass(ContainerNetworkTest.class),
+                      DiscoverySelectors.selectMethod(
+                          ProgramsTest.class,
+                          "aJarAndACommandRunSideBySideInTwoSwarmsWithTheSameNames"),
                       DiscoverySelectors.selectClass(ProgramFaultsTest.class))
                   .build(),
               results);

@@ -66,6 +66,8 @@ class ProgramsTest {
         assertThat(hear(swarm, "s_jar", 7100)).isEqualTo("jar");
         assertThat(hear(swarm, "s_command", 7100)).matches("127[.\\d]+:\\d+ 127[.\\d]+:\\d+");
       }
+      assertThat(one.services().uri("s_jar", 7100))
+          .isNotEqualTo(other.services().uri("s_jar", 7100));
     }
   }
 
