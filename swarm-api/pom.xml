@@ -192,11 +192,6 @@
             </dependency>
             <dependency>
               <groupId>io.swarm4j</groupId>
-              <artifactId>swarm-programs</artifactId>
-              <version>${project.version}</version>
-            </dependency>
-            <dependency>
-              <groupId>io.swarm4j</groupId>
               <artifactId>swarm-docker</artifactId>
               <version>${project.version}</version>
             </dependency>

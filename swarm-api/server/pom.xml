@@ -32,6 +32,13 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-programs</artifactId>
+      <exclusions>
+        <!-- It is inside that jar, which a build of all modules does not know. -->
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
