@@ -7,6 +7,7 @@ import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.programs.internal.agent.Premain;
 import io.swarm4j.programs.internal.agent.Settings;
@@ -41,21 +42,25 @@ final class ProgramTask implements TaskExtension {
   /** How long a port stays closed before the task's status says more; then twice as long. */
   private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
 
+  /** A program without ports that is meant to keep running has failed if it ends sooner. */
+  private static final Duration AT_ONCE = Duration.ofSeconds(10);
+
   private final TaskContext context;
   private final Time time;
   private final Guard guard;
   private final TaskPaths paths;
   private final List<String> jvmOptions;
   private final @Nullable AgentServer agent;
+  private final boolean serves;
   private final LastLines lastLines = new LastLines();
   private volatile Consumer<Reason> progress = reason -> {};
   private volatile @Nullable Process leader;
   private volatile @Nullable String verdict;
   private volatile boolean listened;
+  private volatile Instant start = Instant.MIN;
   private Instant nextReport = Instant.MAX;
   private Duration patience = FIRST_PATIENCE;
   private String reported = "";
-  private final boolean serves;
 
   private ProgramTask(
       TaskContext context,
@@ -133,7 +138,8 @@ final class ProgramTask implements TaskExtension {
   public synchronized void started(Process started) {
     guard.add(started.pid());
     leader = started;
-    nextReport = time.now().plus(patience);
+    start = time.now();
+    nextReport = start.plus(patience);
   }
 
   @Override
@@ -200,11 +206,18 @@ final class ProgramTask implements TaskExtension {
   @Override
   public Exit explain(Exit exit) {
     boolean early = serves && !listened && (agent == null || agent.network().ports().isEmpty());
-    if (exit.outOfMemory() || (exit.code() == 0 && !early)) {
+    boolean atOnce =
+        !serves
+            && !context.service().mode().isJob()
+            && context.service().task().effectiveRestart().condition()
+                == RestartPolicy.RestartCondition.ANY
+            && time.now().isBefore(start.plus(AT_ONCE));
+    if (exit.outOfMemory() || (exit.code() == 0 && !early && !atOnce)) {
       return exit;
     }
     String lines = lastLines.toString();
-    String cause = cause(lines, early);
+    String known = cause(lines, early);
+    String cause = known.isEmpty() && exit.code() == 0 ? "the program has ended at once" : known;
     String text = (cause.isEmpty() ? "" : cause + "; ") + lines;
     return exit.code() == 0
         ? new Exit(0, false, text, new Reason.StartFailed(cause))

@@ -1,11 +1,13 @@
 package io.swarm4j.programs.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import java.io.IOException;
@@ -57,6 +59,7 @@ class BadProgramsTest {
     programs.put("nojdk", Program.jar(jar).withJavaHome(folder));
     programs.put("oldjdk", Program.jar(jar).withJavaHome(oldJdk));
     programs.put("option", Program.jar(jar).withJvmOptions("-XX:+Nonsense"));
+    programs.put("brief", Program.command("echo", "nothing to do"));
     programs.put("unknown", Program.command("no-such-program"));
     programs.put("portless", Program.command("sleep", "${port}"));
     programs.put("wildcard", Program.command(java, "-jar", "" + jar, "0.0.0.0", "${port}"));
@@ -120,6 +123,44 @@ class BadProgramsTest {
           """)
   void aProgramThatFailsSaysWhy(String image, String sentence) {
     assertThat(outcome(image, "7099", BadProgramsTest::hasFailed)).contains(sentence);
+  }
+
+  @Test
+  void aProgramWithoutPortsThatIsMeantToKeepRunningFailsIfItEndsAtOnce() {
+    var id = swarm.services().create(ServiceSpec.of("brief", "brief")).id();
+
+    assertThat(
+            swarm.await(
+                view -> view.tasksOf(id).stream().anyMatch(BadProgramsTest::hasFailed),
+                Peers.LIMIT))
+        .isTrue();
+    assertThat(
+            swarm.services().await("brief", Duration.ofMillis(1), Duration.ofMinutes(1)).toString())
+        .contains("the program has ended at once; its last lines: nothing to do");
+    swarm.services().remove("brief");
+  }
+
+  @Test
+  void aJvmWhoseAgentCannotAttachDoesNotRunItsProgram() throws Exception {
+    Path agent = Files.write(folder.resolve("agent.jar"), AgentJars.forJdk(JavaCommand.OWN_HOME));
+    Process withoutSettings =
+        new ProcessBuilder(
+                JavaCommand.OWN_HOME.resolve("bin/java").toString(),
+                "-Xbootclasspath/a:" + agent,
+                "-javaagent:" + agent + "=" + agent,
+                "-jar",
+                "" + folder.resolve("good.jar"),
+                "exit",
+                "0",
+                "it has run")
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(withoutSettings.getInputStream())
+        .asString(UTF_8)
+        .contains("cannot attach: ", "SWARM4J_AGENT")
+        .doesNotContain("it has run");
+    assertThat(withoutSettings.waitFor()).isEqualTo(125);
   }
 
   @Test

@@ -43,7 +43,8 @@ public final class Premain {
       jvm.redefineClasses(definitions(jar));
       NoNativeTransports.install();
     } catch (Throwable failure) {
-      System.err.println(FAILURE + failure);
+      Throwable cause = failure.getCause();
+      System.err.println(FAILURE + failure + (cause == null ? "" : ": " + cause));
       Runtime.getRuntime().halt(CANNOT_RUN);
     }
   }
