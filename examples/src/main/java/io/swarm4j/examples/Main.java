@@ -3,6 +3,7 @@ package io.swarm4j.examples;
 import io.swarm4j.examples.apps.SampleImages;
 import io.swarm4j.examples.bench.BenchCommand;
 import io.swarm4j.examples.compare.CompareCommand;
+import io.swarm4j.examples.faults.ClusterFaultsCommand;
 import io.swarm4j.examples.faults.FaultsCommand;
 import io.swarm4j.examples.soak.SoakCommand;
 import io.swarm4j.server.CommandLineRunner;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Option;
       BenchCommand.class,
       Simulate.class,
       FaultsCommand.class,
+      ClusterFaultsCommand.class,
       SoakCommand.class,
       CompareCommand.class,
       CommandLine.HelpCommand.class

@@ -21,12 +21,12 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Measures the engine and compares it with its targets. Without a name it runs all benchmarks"
-            + " except docker, failover, loss-drain, node and sessions.")
+            + " except docker, failover, handover, loss-drain, node and sessions.")
 public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       description =
           "start, create, scale, place, place-large, heap, logs, commit, snapshot, failover,"
-              + " sessions, lb, health, dns, api, metrics, kernel, update, move, loss, loss-drain,"
+              + " handover, sessions, lb, health, dns, api, metrics, kernel, update, move, loss, loss-drain,"
               + " sim-case, sim-day, sim-large, node, docker")
   private List<String> names = new ArrayList<>();
 

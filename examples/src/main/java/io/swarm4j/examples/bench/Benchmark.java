@@ -19,6 +19,7 @@ enum Benchmark {
   COMMIT(CommitBench::run, Program.ETCD),
   SNAPSHOT(SnapshotBench::run),
   FAILOVER(FailoverBench::run),
+  HANDOVER(HandoverBench::run),
   SESSIONS(SessionsBench::run),
   LB(LbBench::run, Program.NGINX, Program.NGINX_STREAM, Program.HAPROXY, Program.WRK),
   HEALTH(HealthBench::run),
@@ -54,6 +55,7 @@ enum Benchmark {
     return this == DOCKER
         || this == NODE
         || this == FAILOVER
+        || this == HANDOVER
         || this == SESSIONS
         || this == LOSS_DRAIN;
   }

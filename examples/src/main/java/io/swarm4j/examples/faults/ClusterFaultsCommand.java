@@ -1,0 +1,55 @@
+package io.swarm4j.examples.faults;
+
+import io.swarm4j.examples.DataFolder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code examples/run cluster-faults}: three copies of an application under real faults. */
+@Command(
+    name = "cluster-faults",
+    mixinStandardHelpOptions = true,
+    description =
+        "Runs three copies of an application with a singleton, 16 shards and a schedule; kills,"
+            + " pauses, cuts off and upgrades them, and takes their disks. Checks that no two"
+            + " holders work at once, no shard stays without a worker, and no scheduled run is lost"
+            + " or doubled.",
+    exitCodeListHeading = "Exit codes:%n",
+    exitCodeList = {"0:all held", "1:something did not", "2:wrong usage"})
+public final class ClusterFaultsCommand implements Callable<Integer> {
+
+  @Option(names = "--faults", description = "How many (default: ${DEFAULT-VALUE})")
+  private int faults = 100;
+
+  @Option(names = "--seed", description = "What the faults are drawn from (default: random)")
+  private long seed = System.nanoTime() % 100_000;
+
+  @Option(names = "--failover", paramLabel = "SECONDS", description = "The members' failover time, 2 to 60 (default: ${DEFAULT-VALUE})")
+  private int failover = 2;
+
+  @Override
+  public Integer call() throws Exception {
+    if (faults < 1 || failover < 2 || failover > 60) {
+      System.err.println(
+          "cluster-faults: expected --faults of 1 or more and --failover from 2 to 60, not " + faults + " and " + failover);
+      return 2;
+    }
+    System.out.println("seed " + seed);
+    Path directory = DataFolder.create();
+    List<String> violations;
+    try (ClusterRun run = new ClusterRun(directory, seed, Duration.ofSeconds(failover), System.out::println)) {
+      violations = run.run(faults);
+    }
+    if (!violations.isEmpty()) {
+      violations.forEach(System.out::println);
+      System.out.println("the members' data and logs are in " + directory);
+      return 1;
+    }
+    System.out.println("no two holders at work, no shard without a worker, no run lost or doubled");
+    new DataFolder(directory).close();
+    return 0;
+  }
+}

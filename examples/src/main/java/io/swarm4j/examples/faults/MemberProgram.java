@@ -1,0 +1,130 @@
+package io.swarm4j.examples.faults;
+
+import io.swarm4j.Call;
+import io.swarm4j.Lease;
+import io.swarm4j.Workers;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.SwarmNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/**
+ * One copy of an application that embeds its cluster: a singleton, shards and a schedule, which
+ * write to the {@link FencedResource} that reads this program's output. Answers questions as {@link
+ * ManagerProgram} does, and closes at SIGTERM or at the end of its input.
+ */
+final class MemberProgram {
+  static final int SHARDS = 16;
+  private static final int WRITES_PER_PERIOD = 20;
+
+  /** What the shortest failover time leaves a task to end in. */
+  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
+
+  private MemberProgram() {}
+
+  /**
+   * Takes a directory, a host name, an address to listen on, the members, the failover time, the
+   * application's version, and the seconds between two scheduled runs; 0 for idle workers.
+   */
+  public static void main(String[] args) throws IOException {
+    SwarmNode node =
+        SwarmNode.builder(Path.of(args[0]))
+            .hostname(args[1])
+            .listen(args[2])
+            .members(List.of(args[3].split(",")))
+            .secret("the secret of a cluster on this machine")
+            .failover(Duration.parse(args[4]))
+            .declare(workers(args[5], Long.parseLong(args[6])))
+            .start();
+    if (!args[6].equals("0")) {
+      Thread watch = new Thread(MemberProgram::reportPauses, "pauses");
+      watch.setDaemon(true);
+      watch.start();
+    }
+    Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+      for (String line = in.readLine(); line != null; line = in.readLine()) {
+        String[] question = line.split(" ", 2);
+        System.out.println(question[0] + " " + answer(node, question[1]));
+      }
+    }
+    System.exit(0);
+  }
+
+  private static Workers workers(String version, long period) {
+    long pause = period * 1000 / WRITES_PER_PERIOD;
+    Workers.Builder workers =
+        Workers.builder()
+            .version(version)
+            .singleton("billing", lease -> work("billing", lease, pause))
+            .sharded("consume", SHARDS, shard -> work("shard" + shard.index(), shard, pause))
+            .customize("consume", spec -> spec.withEnv("RELEASE", version)); // replaces the tasks
+    if (pause > 0) {
+      workers.scheduled("report", "*/" + period + " * * * * *", MemberProgram::report);
+    }
+    return workers.build();
+  }
+
+  private static void work(String part, Lease lease, long pause) throws InterruptedException {
+    try {
+      write(part, lease);
+      if (pause == 0) {
+        lease.awaitEnd();
+      }
+      while (lease.isHeld()) {
+        write(part, lease);
+        Thread.sleep(pause);
+      }
+    } finally {
+      write(part, lease); // a holder may work until its code returns
+    }
+  }
+
+  private static void write(String part, Lease lease) {
+    System.out.println("write " + part + " " + lease.token() + " " + Instant.now());
+  }
+
+  /** Tells when this process has stood still, be it by a signal or on an overloaded machine. */
+  private static void reportPauses() {
+    Instant before = Instant.now();
+    while (true) {
+      LockSupport.parkNanos(SHORTEST_PAUSE.toNanos() / 2);
+      Instant now = Instant.now();
+      if (Duration.between(before, now).compareTo(SHORTEST_PAUSE.multipliedBy(3).dividedBy(2)) > 0) {
+        System.out.println("pause " + before + " " + now);
+      }
+      before = now;
+    }
+  }
+
+  private static void report(Call call) {
+    System.out.println("run " + call.run() + " " + call.token() + " " + call.due().orElseThrow());
+  }
+
+  private static String answer(SwarmNode node, String question) {
+    try {
+      return switch (question) {
+        case "ping" -> "OK";
+        case "troubles" -> "OK " + String.join("; ", node.troubles());
+        case "leader" ->
+            "OK "
+                + node.swarm().nodes().list().stream()
+                    .filter(each -> each.manager() != null && each.manager().leader())
+                    .map(Node::hostname)
+                    .collect(Collectors.joining(","));
+        default -> "ERR what is " + question + "?";
+      };
+    } catch (SwarmException refused) {
+      return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package io.swarm4j.examples.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The short form of {@code examples/run cluster-faults}: each kind of fault once. */
+@Tag("integration")
+class ClusterRunTest {
+  @TempDir Path directory;
+
+  @Test
+  @Timeout(600)
+  void workersSurviveEachKindOfFault() throws Exception {
+    try (ClusterRun run = new ClusterRun(directory, 7, Duration.ofSeconds(5), System.out::println)) {
+      assertThat(run.run(ClusterRun.Kind.values().length)).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.swarm4j.examples.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+/** The checker of {@code examples/run cluster-faults} finds what it is to find. */
+class FencedResourceTest {
+  private final FencedResource resource = new FencedResource(Duration.ofSeconds(1));
+
+  private static Instant at(int second) {
+    return Instant.ofEpochSecond(second);
+  }
+
+  private void write(String member, long token, int second) {
+    resource.hear(member, "write billing " + token + " " + at(second));
+  }
+
+  private void run(int number, long token, int due) {
+    resource.hear("m1", "run " + number + " " + token + " " + at(due));
+  }
+
+  @Test
+  void holdersMayFollowEachOtherInWhicheverOrderTheirLinesArrive() {
+    write("m2", 2, 3);
+    write("m1", 1, 1);
+    write("m1", 1, 2);
+
+    assertThat(resource.violations()).isEmpty();
+  }
+
+  @Test
+  void aWriteAfterThatOfASuccessorIsAViolationUnlessTheMemberHasJustWoken() {
+    write("m1", 1, 1);
+    write("m2", 2, 4);
+    write("m1", 1, 6);
+    assertThat(resource.violations()).singleElement().asString().contains("two holders");
+
+    resource.paused("m1", at(2), at(6));
+    assertThat(resource.violations()).isEmpty();
+
+    write("m1", 1, 8);
+    assertThat(resource.violations()).hasSize(1);
+  }
+
+  @Test
+  void aTokenBelongsToOneMember() {
+    write("m1", 1, 1);
+    write("m2", 1, 2);
+
+    assertThat(resource.violations()).containsExactly("m1 and m2 both had token 1 of billing");
+  }
+
+  @Test
+  void aRunMayBeRepeatedButNotLostOrDoubled() {
+    run(1, 1, 10);
+    run(1, 2, 10);
+    assertThat(resource.violations()).isEmpty();
+
+    run(2, 3, 12);
+    run(3, 4, 12);
+    assertThat(resource.violations())
+        .satisfiesExactly(lost -> assertThat(lost).contains("lost"), doubled -> assertThat(doubled).contains("doubled"));
+  }
+}
