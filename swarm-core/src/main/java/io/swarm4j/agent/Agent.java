@@ -61,6 +61,12 @@ public final class Agent implements AutoCloseable {
   /** The same for a node with a lease, which has to find the next leader before that expires. */
   private static final int SILENT_BEATS_WITH_LEASE = 2;
 
+  /**
+   * The same for one that is told of elections. A leader that stays in office is merely slow, and a
+   * new connection would only slow it down more.
+   */
+  private static final int SILENT_BEATS_OF_A_MANAGER = 5;
+
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
@@ -83,6 +89,7 @@ public final class Agent implements AutoCloseable {
   private final NodeLease lease;
   private Instant asked;
   private long soughtTerm;
+  private boolean toldOfElections;
   private int unansweredRegistrations;
   private boolean closing;
   private @Nullable CompletableFuture<Void> allHeard;
@@ -119,7 +126,7 @@ public final class Agent implements AutoCloseable {
     this.runtime = runtime;
     this.loop = loop;
     this.fencing = new SelfFencing(loop);
-    this.lease = new NodeLease(loop, timing -> fencing.loseLease(timing.stopGrace()));
+    this.lease = new NodeLease(loop, this::leaseExpired);
     this.asked = loop.now();
     this.chance = chance;
     this.managers = managers;
@@ -130,6 +137,14 @@ public final class Agent implements AutoCloseable {
   /** Tells what this agent knows from now on; before {@link #start}. */
   public void tell(AgentListener newListener) {
     listener = newListener;
+  }
+
+  /**
+   * Has {@code watchdog} stop the fenced tasks when the node's lease expires; before {@link #start}.
+   * For an agent whose own loop may block, as on a name server that a partition has cut off.
+   */
+  public void watchLeaseOn(Loop watchdog) {
+    lease.watchOn(watchdog);
   }
 
   /** Ways into this node's own tasks, which need no manager. Any thread. */
@@ -263,6 +278,7 @@ public final class Agent implements AutoCloseable {
   public void leaderElected(long term) {
     loop.execute(
         () -> {
+          toldOfElections = true;
           if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
             soughtTerm = term;
             retry.cancel();
@@ -395,6 +411,16 @@ public final class Agent implements AutoCloseable {
     return expelled;
   }
 
+  private void leaseExpired(FailoverTiming timing) {
+    if (runs.values().stream().anyMatch(run -> run.isFenced() && !run.isOver())) {
+      LOG.warn(
+          "node {}: no leader has renewed its lease of {}; it stops its fenced tasks",
+          node,
+          FailoverTiming.text(timing.lease()));
+    }
+    fencing.loseLease(timing.stopGrace());
+  }
+
   private void registered(ToNode.Registered registered) {
     if (registered.term() < latestTerm) {
       // A deposed leader may not know yet that others have moved this node's tasks elsewhere.
@@ -456,7 +482,8 @@ public final class Agent implements AutoCloseable {
       return;
     }
     FailoverTiming timing = lease.timing();
-    if (++unansweredBeats > (timing == null ? SILENT_BEATS : SILENT_BEATS_WITH_LEASE)) {
+    int withLease = toldOfElections ? SILENT_BEATS_OF_A_MANAGER : SILENT_BEATS_WITH_LEASE;
+    if (++unansweredBeats > (timing == null ? SILENT_BEATS : withLease)) {
       lost(connection, "the manager no longer answers");
       return;
     }
@@ -499,6 +526,7 @@ public final class Agent implements AutoCloseable {
       if (run != null) {
         run.update(assignment);
         fencing.assigned(run);
+        lease.assigned(run);
       }
       listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
     }
@@ -529,6 +557,7 @@ public final class Agent implements AutoCloseable {
     listener.removed(id);
     if (run != null) {
       fencing.removed(run);
+      lease.removed(run);
       run.remove();
     }
   }

@@ -1,10 +1,14 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class NodeLease {
   private final Loop loop;
   private final Consumer<FailoverTiming> expired;
+  private final Map<TaskId, Container> fenced = new ConcurrentHashMap<>();
+  private @Nullable Loop watchdog;
   private @Nullable FailoverTiming timing;
   private Instant end = Instant.MIN;
   private Timer timer = Timer.NONE;
@@ -23,6 +29,25 @@ final class NodeLease {
   NodeLease(Loop loop, Consumer<FailoverTiming> expired) {
     this.loop = loop;
     this.expired = expired;
+  }
+
+  /** Has another loop count the lease, and stop the containers even while the agent's is blocked. */
+  void watchOn(Loop newWatchdog) {
+    watchdog = newWatchdog;
+  }
+
+  /** A task has heard what is wanted of it. */
+  void assigned(TaskRun run) {
+    Container container = run.container();
+    if (run.isFenced() && container != null) {
+      fenced.put(run.id(), container);
+    } else {
+      removed(run);
+    }
+  }
+
+  void removed(TaskRun run) {
+    fenced.remove(run.id());
   }
 
   /** The swarm's timing as the leader last told it; null if it has no leases. */
@@ -47,10 +72,16 @@ final class NodeLease {
     timer.cancel();
     if (told != null) {
       end = sent.plus(told.lease()).minus(unconfirmed == null ? Duration.ZERO : unconfirmed);
-      timer =
-          loop.schedule(
-              end.isAfter(now) ? Duration.between(now, end) : Duration.ZERO, () -> expire(told));
+      Duration left = end.isAfter(now) ? Duration.between(now, end) : Duration.ZERO;
+      timer = watchdog == null ? loop.schedule(left, () -> expire(told)) : watchdog.schedule(left, () -> interrupt(told));
     }
+  }
+
+  /** On the watchdog. The agent hears of the expiry before it hears that a container has ended. */
+  private void interrupt(FailoverTiming told) {
+    List<Container> containers = List.copyOf(fenced.values());
+    loop.execute(() -> expire(told));
+    containers.forEach(container -> container.stop(told.stopGrace()));
   }
 
   private void expire(FailoverTiming told) {

@@ -140,7 +140,7 @@ class FailoverTest {
   @CsvSource({"5", "30", "600"})
   void longerSettingsAreKeptToo(int seconds) {
     for (Loss loss : Loss.values()) {
-      try (SimulatedCluster cluster = running(loss.ordinal(), ofSeconds(seconds), FENCED)) {
+      try (SimulatedCluster cluster = running(seconds, ofSeconds(seconds), FENCED)) {
         String lost = member(cluster, true);
         loss.strike.accept(cluster, lost);
 

@@ -179,6 +179,7 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
     agent.tell(tasks);
+    agent.watchLeaseOn(resources.own(time.newLoop(name + "-lease")));
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
       plane.add(settings.hostname(), network);
