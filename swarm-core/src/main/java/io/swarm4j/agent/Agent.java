@@ -140,8 +140,9 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Has {@code watchdog} stop the fenced tasks when the node's lease expires; before {@link #start}.
-   * For an agent whose own loop may block, as on a name server that a partition has cut off.
+   * Has {@code watchdog} stop the fenced tasks when the node's lease expires; before {@link
+   * #start}. For an agent whose own loop may block, as on a name server that a partition has cut
+   * off.
    */
   public void watchLeaseOn(Loop watchdog) {
     lease.watchOn(watchdog);

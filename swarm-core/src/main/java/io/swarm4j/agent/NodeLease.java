@@ -31,7 +31,9 @@ final class NodeLease {
     this.expired = expired;
   }
 
-  /** Has another loop count the lease, and stop the containers even while the agent's is blocked. */
+  /**
+   * Has another loop count the lease, and stop the containers even while the agent's is blocked.
+   */
   void watchOn(Loop newWatchdog) {
     watchdog = newWatchdog;
   }
@@ -73,7 +75,10 @@ final class NodeLease {
     if (told != null) {
       end = sent.plus(told.lease()).minus(unconfirmed == null ? Duration.ZERO : unconfirmed);
       Duration left = end.isAfter(now) ? Duration.between(now, end) : Duration.ZERO;
-      timer = watchdog == null ? loop.schedule(left, () -> expire(told)) : watchdog.schedule(left, () -> interrupt(told));
+      timer =
+          watchdog == null
+              ? loop.schedule(left, () -> expire(told))
+              : watchdog.schedule(left, () -> interrupt(told));
     }
   }
 

@@ -50,7 +50,12 @@ final class FakeManager implements Managers {
   /** Term in which it leads. */
   long term = 1;
 
-  private final Loop loop = time.newLoop("agent");
+  /** The swarm's failover time, and for how long this leader is unconfirmed. */
+  @Nullable Duration failover;
+
+  Duration unconfirmed = Duration.ZERO;
+
+  final Loop loop = time.newLoop("agent");
   private @Nullable Consumer<ToNode> out;
   private long session;
   private long sequence;
@@ -108,11 +113,13 @@ final class FakeManager implements Managers {
   private void answer(ToManager message) {
     if (message instanceof ToManager.Register) {
       sequence = 0;
-      say(new ToNode.Registered(++session, Duration.ofSeconds(5), term));
+      say(new ToNode.Registered(++session, Duration.ofSeconds(5), term, failover, unconfirmed));
     } else if (message instanceof ToManager.Unfit unfit) {
       say(new ToNode.Refused(unfit.why()));
-    } else if (message instanceof ToManager.Heartbeat) {
-      say(new ToNode.HeartbeatHeard(session, Duration.ofSeconds(5), sequence));
+    } else if (message instanceof ToManager.Heartbeat beat) {
+      say(
+          new ToNode.HeartbeatHeard(
+              session, Duration.ofSeconds(5), sequence, failover, unconfirmed, beat.sent()));
     } else if (message instanceof ToManager.Report report && !losesReports) {
       described = report.description() == null ? described : report.description();
       report.tasks().forEach(task -> reported.put(task.task(), task.status()));

@@ -40,16 +40,22 @@ final class HandoverBench {
         cluster.start();
         idleAtShortest = idle(cluster, SHORTEST, extent);
         kills = tries(cluster, cluster::kill, extent.samples() * extent.of(KILLS_PER_SAMPLE, 1));
-        gaps = tries(cluster, cluster::terminate, extent.samples() * extent.of(TERMINATIONS_PER_SAMPLE, 1));
+        gaps =
+            tries(
+                cluster,
+                cluster::terminate,
+                extent.samples() * extent.of(TERMINATIONS_PER_SAMPLE, 1));
       }
       double limit = SHORTEST.toSeconds();
       double[] late = {DoubleStream.of(kills).filter(seconds -> seconds > limit).count()};
       List<Measurement> figures =
-          new ArrayList<>(List.of(
-          new Measurement("handover: kill -9, failover 2 s", "s", kills, false, limit, ""),
-          new Measurement("handover: kills later than failover", "kills", late, false, 0, ""),
-          new Measurement("handover: gap at SIGTERM", "s", gaps, false, GAP_TARGET, ""),
-          idleAtShortest));
+          new ArrayList<>(
+              List.of(
+                  new Measurement("handover: kill -9, failover 2 s", "s", kills, false, limit, ""),
+                  new Measurement(
+                      "handover: kills later than failover", "kills", late, false, 0, ""),
+                  new Measurement("handover: gap at SIGTERM", "s", gaps, false, GAP_TARGET, ""),
+                  idleAtShortest));
       if (!extent.smallest()) {
         try (MemberCluster cluster = new MemberCluster(folder.path().resolve("usual"), USUAL, 0)) {
           cluster.start();
@@ -65,7 +71,8 @@ final class HandoverBench {
     }
   }
 
-  private static double[] tries(MemberCluster cluster, End end, int count) throws IOException, InterruptedException {
+  private static double[] tries(MemberCluster cluster, End end, int count)
+      throws IOException, InterruptedException {
     double[] seconds = new double[count];
     for (int i = 0; i < count; i++) {
       int leader = cluster.leader();
@@ -79,15 +86,27 @@ final class HandoverBench {
   }
 
   /** One sample for each member, after as long again for the compiler. */
-  private static Measurement idle(MemberCluster cluster, Duration failover, Extent extent) throws InterruptedException {
+  private static Measurement idle(MemberCluster cluster, Duration failover, Extent extent)
+      throws InterruptedException {
     int millis = extent.of(IDLE_MILLIS, 100);
     Thread.sleep(millis);
-    List<Duration> before = IntStream.rangeClosed(1, MemberCluster.MEMBERS).mapToObj(cluster::processorTime).toList();
+    List<Duration> before =
+        IntStream.rangeClosed(1, MemberCluster.MEMBERS).mapToObj(cluster::processorTime).toList();
     Thread.sleep(millis);
     double[] percent =
         IntStream.rangeClosed(1, MemberCluster.MEMBERS)
-            .mapToDouble(member -> 100.0 * cluster.processorTime(member).minus(before.get(member - 1)).toMillis() / millis)
+            .mapToDouble(
+                member ->
+                    100.0
+                        * cluster.processorTime(member).minus(before.get(member - 1)).toMillis()
+                        / millis)
             .toArray();
-    return new Measurement("handover: idle, failover " + failover.toSeconds() + " s", "% of a core", percent, false, 1, "");
+    return new Measurement(
+        "handover: idle, failover " + failover.toSeconds() + " s",
+        "% of a core",
+        percent,
+        false,
+        1,
+        "");
   }
 }

@@ -27,20 +27,27 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
   @Option(names = "--seed", description = "What the faults are drawn from (default: random)")
   private long seed = System.nanoTime() % 100_000;
 
-  @Option(names = "--failover", paramLabel = "SECONDS", description = "The members' failover time, 2 to 60 (default: ${DEFAULT-VALUE})")
+  @Option(
+      names = "--failover",
+      paramLabel = "SECONDS",
+      description = "The members' failover time, 2 to 60 (default: ${DEFAULT-VALUE})")
   private int failover = 2;
 
   @Override
   public Integer call() throws Exception {
     if (faults < 1 || failover < 2 || failover > 60) {
       System.err.println(
-          "cluster-faults: expected --faults of 1 or more and --failover from 2 to 60, not " + faults + " and " + failover);
+          "cluster-faults: expected --faults of 1 or more and --failover from 2 to 60, not "
+              + faults
+              + " and "
+              + failover);
       return 2;
     }
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();
     List<String> violations;
-    try (ClusterRun run = new ClusterRun(directory, seed, Duration.ofSeconds(failover), System.out::println)) {
+    try (ClusterRun run =
+        new ClusterRun(directory, seed, Duration.ofSeconds(failover), System.out::println)) {
       violations = run.run(faults);
     }
     if (!violations.isEmpty()) {

@@ -47,7 +47,10 @@ final class ClusterRun implements AutoCloseable {
 
   /** At least two scheduled runs are due during each failover. */
   private static int period(Duration failover) {
-    return IntStream.of(30, 10, 5, 2).filter(seconds -> 2 * seconds <= failover.toSeconds()).findFirst().orElse(1);
+    return IntStream.of(30, 10, 5, 2)
+        .filter(seconds -> 2 * seconds <= failover.toSeconds())
+        .findFirst()
+        .orElse(1);
   }
 
   /** Runs until the first violation; returns what must never happen and has. */
@@ -89,7 +92,8 @@ final class ClusterRun implements AutoCloseable {
   /** Every second fault hits the leader. Returns what has happened, once the fault is over. */
   private String strike(Kind kind) throws IOException, InterruptedException {
     int leader = cluster.leader();
-    int member = random.nextBoolean() ? leader : (leader + random.nextInt(2)) % MemberCluster.MEMBERS + 1;
+    int member =
+        random.nextBoolean() ? leader : (leader + random.nextInt(2)) % MemberCluster.MEMBERS + 1;
     Thread.sleep(random.nextInt(300));
     String outcome =
         switch (kind) {

@@ -54,7 +54,8 @@ final class FencedResource {
     if (known.member().equals(member)) {
       holders.put(token, new Holder(member, token, known.first(), at));
     } else {
-      sharedTokens.add(known.member() + " and " + member + " both had token " + token + " of " + part);
+      sharedTokens.add(
+          known.member() + " and " + member + " both had token " + token + " of " + part);
     }
   }
 
@@ -87,7 +88,8 @@ final class FencedResource {
   synchronized Duration gapAfter(String part, Holder from) {
     NavigableMap<Long, Holder> holders = holdersOf(part);
     return Duration.between(
-        holders.floorEntry(from.token()).getValue().last(), holders.higherEntry(from.token()).getValue().first());
+        holders.floorEntry(from.token()).getValue().last(),
+        holders.higherEntry(from.token()).getValue().first());
   }
 
   private NavigableMap<Long, Holder> holdersOf(String part) {
@@ -125,7 +127,9 @@ final class FencedResource {
         (part, holders) -> {
           Holder next = null; // of those with a higher token, the one that began first
           for (Holder holder : holders.descendingMap().values()) {
-            if (next != null && holder.last().isAfter(next.first()) && wasPaused(holder, next) == afterPause) {
+            if (next != null
+                && holder.last().isAfter(next.first())
+                && wasPaused(holder, next) == afterPause) {
               found.add("two holders of " + part + " were at work: " + holder + " and " + next);
             }
             next = next == null || holder.first().isBefore(next.first()) ? holder : next;
@@ -133,7 +137,9 @@ final class FencedResource {
         });
   }
 
-  /** Whether a holder was paused shortly before its successor began, and ended soon after it woke. */
+  /**
+   * Whether a holder was paused shortly before its successor began, and ended soon after it woke.
+   */
   private boolean wasPaused(Holder holder, Holder next) {
     return pauses.stream()
         .anyMatch(

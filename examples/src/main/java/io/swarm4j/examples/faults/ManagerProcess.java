@@ -88,7 +88,13 @@ final class ManagerProcess implements AutoCloseable {
    *
    * @param output gets the lines that are no answers, on a thread of its own
    */
-  ManagerProcess(Class<?> main, Path directory, String name, String listen, List<String> prefix, Consumer<String> output) {
+  ManagerProcess(
+      Class<?> main,
+      Path directory,
+      String name,
+      String listen,
+      List<String> prefix,
+      Consumer<String> output) {
     this.output = output;
     errors = directory.resolveSibling(name + ".err");
     command = new ArrayList<>(prefix);

@@ -41,7 +41,8 @@ public final class MemberCluster implements AutoCloseable {
   /**
    * Starts nothing yet.
    *
-   * @param period seconds between two scheduled runs, a divisor of 60; 0 for idle workers and no schedule
+   * @param period seconds between two scheduled runs, a divisor of 60; 0 for idle workers and no
+   *     schedule
    */
   public MemberCluster(Path directory, Duration failover, int period) {
     this.directory = directory;
@@ -59,7 +60,10 @@ public final class MemberCluster implements AutoCloseable {
     int port = network == null ? freePorts() : 0;
     for (int number = 1; number <= MEMBERS; number++) {
       String name = name(number);
-      String address = network == null ? "127.0.0.1:" + (port + 2 * (number - 1)) : network.address(number) + ":2377";
+      String address =
+          network == null
+              ? "127.0.0.1:" + (port + 2 * (number - 1))
+              : network.address(number) + ":2377";
       addresses.add(address);
       members.add(
           new ManagerProcess(
@@ -114,12 +118,17 @@ public final class MemberCluster implements AutoCloseable {
   public void restart(int number) throws IOException {
     Files.createDirectories(folder(number));
     process(number)
-        .restart(String.join(",", addresses), failover.toString(), versions[number - 1] + ".0", String.valueOf(period));
+        .restart(
+            String.join(",", addresses),
+            failover.toString(),
+            versions[number - 1] + ".0",
+            String.valueOf(period));
   }
 
   /** From its next start on, a member has the version after that of the oldest one. */
   void upgrade(int number) {
-    versions[number - 1] = Math.max(versions[number - 1], IntStream.of(versions).min().orElseThrow() + 1);
+    versions[number - 1] =
+        Math.max(versions[number - 1], IntStream.of(versions).min().orElseThrow() + 1);
   }
 
   /** The member that leads. */
@@ -148,7 +157,8 @@ public final class MemberCluster implements AutoCloseable {
     Map<String, Holder> held = heldBy(number);
     Instant asked = Instant.now();
     if (!process(number).terminate(PATIENCE)) {
-      throw new IllegalStateException(name(number) + " has not ended " + PATIENCE + " after SIGTERM");
+      throw new IllegalStateException(
+          name(number) + " has not ended " + PATIENCE + " after SIGTERM");
     }
     awaitTakeover(number, held, asked);
     return held.entrySet().stream()
@@ -158,8 +168,11 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   /** Waits until the others hold all parts; returns how long after the loss they had the last. */
-  Duration awaitTakeover(int number, Map<String, Holder> held, Instant lost) throws InterruptedException {
-    await("a worker for each part of " + name(number), () -> resource.allHeld(holder -> !holder.member().equals(name(number))));
+  Duration awaitTakeover(int number, Map<String, Holder> held, Instant lost)
+      throws InterruptedException {
+    await(
+        "a worker for each part of " + name(number),
+        () -> resource.allHeld(holder -> !holder.member().equals(name(number))));
     Instant last =
         held.entrySet().stream()
             .map(part -> resource.takenOver(part.getKey(), part.getValue()))
@@ -168,7 +181,9 @@ public final class MemberCluster implements AutoCloseable {
     return Duration.between(lost, last);
   }
 
-  /** Waits until all members are healthy, every part is worked on, and each member has its share. */
+  /**
+   * Waits until all members are healthy, every part is worked on, and each member has its share.
+   */
   public void awaitShares() throws InterruptedException {
     for (int number = 1; number <= MEMBERS; number++) {
       ManagerProcess member = process(number);
@@ -178,14 +193,22 @@ public final class MemberCluster implements AutoCloseable {
     await("a worker for each part", () -> resource.allHeld(holder -> holder.last().isAfter(since)));
     await(
         "an even share for each member",
-        () -> IntStream.rangeClosed(1, MEMBERS).allMatch(each -> heldBy(each).size() >= MemberProgram.SHARDS / MEMBERS));
+        () ->
+            IntStream.rangeClosed(1, MEMBERS)
+                .allMatch(each -> heldBy(each).size() >= MemberProgram.SHARDS / MEMBERS));
   }
 
   void await(String what, BooleanSupplier condition) throws InterruptedException {
     long end = System.nanoTime() + PATIENCE.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new IllegalStateException("waited " + PATIENCE + " in vain for " + what + "; the holders are " + resource.holders());
+        throw new IllegalStateException(
+            "waited "
+                + PATIENCE
+                + " in vain for "
+                + what
+                + "; the holders are "
+                + resource.holders());
       }
       Thread.sleep(LOOK_MILLIS);
     }

@@ -51,7 +51,8 @@ final class MemberProgram {
       watch.start();
     }
     Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-    try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
+    try (BufferedReader in =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] question = line.split(" ", 2);
         System.out.println(question[0] + " " + answer(node, question[1]));
@@ -99,7 +100,8 @@ final class MemberProgram {
     while (true) {
       LockSupport.parkNanos(SHORTEST_PAUSE.toNanos() / 2);
       Instant now = Instant.now();
-      if (Duration.between(before, now).compareTo(SHORTEST_PAUSE.multipliedBy(3).dividedBy(2)) > 0) {
+      if (Duration.between(before, now).compareTo(SHORTEST_PAUSE.multipliedBy(3).dividedBy(2))
+          > 0) {
         System.out.println("pause " + before + " " + now);
       }
       before = now;

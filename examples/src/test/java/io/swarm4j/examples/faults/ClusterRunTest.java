@@ -17,7 +17,8 @@ class ClusterRunTest {
   @Test
   @Timeout(600)
   void workersSurviveEachKindOfFault() throws Exception {
-    try (ClusterRun run = new ClusterRun(directory, 7, Duration.ofSeconds(5), System.out::println)) {
+    try (ClusterRun run =
+        new ClusterRun(directory, 7, Duration.ofSeconds(5), System.out::println)) {
       assertThat(run.run(ClusterRun.Kind.values().length)).isEmpty();
     }
   }

@@ -62,6 +62,8 @@ class FencedResourceTest {
     run(2, 3, 12);
     run(3, 4, 12);
     assertThat(resource.violations())
-        .satisfiesExactly(lost -> assertThat(lost).contains("lost"), doubled -> assertThat(doubled).contains("doubled"));
+        .satisfiesExactly(
+            lost -> assertThat(lost).contains("lost"),
+            doubled -> assertThat(doubled).contains("doubled"));
   }
 }

@@ -1,0 +1,88 @@
+package io.swarm4j.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.ServiceSpec;
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A failover time of 60 s makes a lease of 27 s. */
+class NodeLeaseTest {
+  private final FakeManager manager = new FakeManager();
+  private final Assignment fenced =
+      manager.newTask(
+          ServiceSpec.of("billing", "billing")
+              .withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO)));
+
+  @BeforeEach
+  void setUp() {
+    manager.failover = Duration.ofMinutes(1);
+  }
+
+  private void assertEndsAfter(int seconds) {
+    manager.passSeconds(seconds - 1);
+    assertThat(manager.runtime.running()).contains(fenced.task().id());
+    manager.passSeconds(1);
+    assertThat(manager.runtime.running()).doesNotContain(fenced.task().id());
+  }
+
+  @Test
+  void onlyFencedTasksEndWithTheLease() {
+    Assignment plain = manager.newTask();
+    manager.start().assign(true, fenced, plain);
+    manager.answers = false;
+
+    assertEndsAfter(27);
+    assertThat(manager.runtime.running()).containsExactly(plain.task().id());
+  }
+
+  @Test
+  void aLeaderThatNoMajorityHasConfirmedGrantsThatMuchLess() {
+    manager.unconfirmed = Duration.ofSeconds(20);
+    manager.start().assign(true, fenced);
+    manager.answers = false;
+
+    assertEndsAfter(7);
+  }
+
+  @Test
+  void aLateAnswerCountsFromTheHeartbeatThatItAnswers() {
+    manager.start().assign(true, fenced);
+    manager.answers = false;
+    Instant first = manager.time.now().plusSeconds(5);
+    manager.passSeconds(12);
+
+    manager.tell(
+        new ToNode.HeartbeatHeard(
+            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, first));
+
+    assertEndsAfter(20);
+  }
+
+  @Test
+  void aFencedTaskStartsOnlyOnceThereIsALease() {
+    manager.unconfirmed = Duration.ofMinutes(1);
+    manager.start().assign(true, fenced);
+    assertThat(manager.runtime.running()).isEmpty();
+
+    manager.unconfirmed = Duration.ZERO;
+    manager.passSeconds(5);
+
+    assertThat(manager.runtime.running()).containsExactly(fenced.task().id());
+  }
+
+  @Test
+  void theWatchdogStopsTheTaskWhileTheAgentStandsStill() {
+    manager.agent.watchLeaseOn(manager.time.newLoop("lease"));
+    manager.start().assign(true, fenced);
+
+    manager.loop.close();
+
+    assertEndsAfter(27);
+  }
+}
