@@ -9,6 +9,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
@@ -388,6 +389,23 @@ class DeclaredServicesTest {
     services.remove("billing");
     sim.pass(SETTLE);
     assertThat(sim.running("billing")).singleElement().matches(task -> task.generation() > token);
+  }
+
+  @Test
+  void theHistoryDoesNotKeepWhatARemovedNodeDeclared() {
+    start(1, NONE);
+    sim.cluster().join(sim.cluster().addWorker("w1", Map.of()));
+    describe("w1", billing());
+    sim.pass(SETTLE);
+    assertThat(hosts("billing")).containsExactly("w1");
+    NodeId node = sim.cluster().node("w1");
+    long before = swarm.view().revision();
+
+    sim.cluster().removeWorker("w1");
+    sim.pass(SETTLE);
+
+    assertThat(swarm.services().list()).isEmpty();
+    assertThat(swarm.history().at(before).node(node).description().declared()).isEmpty();
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
@@ -43,6 +44,11 @@ final class HiddenValues {
     }
     JobStatus job = service.job();
     return withSpecs(job == null ? service : service.withJob(withoutParameters(job)), hidden);
+  }
+
+  /** A node without the specs that it declares, which have such values, too. */
+  static Node hide(Node node) {
+    return node.withDescription(node.description().withDeclared(List.of()));
   }
 
   /** Specs that a service is about to drop, without values that no later spec has. */

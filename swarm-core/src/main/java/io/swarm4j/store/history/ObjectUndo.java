@@ -19,8 +19,10 @@ sealed interface ObjectUndo extends Undo
       return after == null
           ? new Deleted(HiddenValues.hide(service))
           : ServiceUndo.of(service, (Service) after);
+    } else if (before instanceof Node node) {
+      return after == null ? new Deleted(HiddenValues.hide(node)) : NodeUndo.of(node, (Node) after);
     }
-    return after instanceof Node node ? NodeUndo.of((Node) before, node) : new Deleted(before);
+    return new Deleted(before);
   }
 
   /** It was new. */
