@@ -47,6 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+  private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
   private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(8);
 
   /** When a beat is repeated, unless its answer names another time. */
@@ -339,7 +340,19 @@ public final class Agent implements AutoCloseable {
     Duration longest = timing == null ? LONGEST_BACKOFF : timing.reconnect().dividedBy(2);
     backoff = longer.compareTo(longest) > 0 ? longest : longer;
     retry.cancel();
-    retry = loop.schedule(chance.between(Duration.ZERO, backoff), this::connect);
+    retryAfter(chance.between(Duration.ZERO, backoff));
+  }
+
+  /** The end of an outage of the runtime cuts the wait short. */
+  private void retryAfter(Duration wait) {
+    if (wait.compareTo(OUTAGE_POLL) <= 0 || runtime.outage().isEmpty()) {
+      retry = loop.schedule(wait, this::connect);
+      return;
+    }
+    retry =
+        loop.schedule(
+            OUTAGE_POLL,
+            () -> retryAfter(runtime.outage().isEmpty() ? Duration.ZERO : wait.minus(OUTAGE_POLL)));
   }
 
   private void hear(ToNode message) {

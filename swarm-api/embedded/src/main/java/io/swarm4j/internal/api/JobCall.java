@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.Workers;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
@@ -139,8 +140,9 @@ final class JobCall {
     if (result.isDone()) {
       return "the call is over";
     }
-    if (tx.serviceNamed(job) == null && DeclaredServices.isExpected(tx, job)) {
-      return "the leader has not created the declared job yet";
+    if (tx.serviceNamed(job) == null
+        && (isDeclaredHere() || DeclaredServices.isExpected(tx, job))) {
+      return "the leader has not created the declared job; if it refuses to, its log says why";
     }
     Service present = JobsApi.find(tx, job);
     service = present.id();
@@ -155,6 +157,13 @@ final class JobCall {
     marked.put(JobVariables.CALL, id);
     JobWrites.start(tx, present, null, marked);
     return "";
+  }
+
+  /** The leader may not have heard of this node's declarations yet. */
+  private boolean isDeclaredHere() {
+    return host.options().addedRuntimes().stream()
+        .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
+        .anyMatch(spec -> spec.name().equalsIgnoreCase(job));
   }
 
   private void heard(@Nullable String hindrance, @Nullable Throwable failure) {

@@ -41,6 +41,13 @@ public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFac
     return new NodeRuntimes(all);
   }
 
+  /** What was added to the first runtime to make {@code factory}. */
+  public static List<RuntimeFactory> added(RuntimeFactory factory) {
+    return factory instanceof NodeRuntimes all
+        ? all.factories.subList(1, all.factories.size())
+        : List.of();
+  }
+
   /** Runs Java images in this JVM; the names of its threads are a prefix and the node's name. */
   public static RuntimeFactory inJvm(JvmImages images, String threadPrefix) {
     return (node, time, loop) ->

@@ -15,6 +15,7 @@ import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
@@ -447,6 +448,7 @@ public final class MemberNode implements AutoCloseable {
   public static EngineOptions engineOptions(NodeSettings settings, AuditTrail audit) {
     return EngineOptions.named(settings.hostname(), settings.time())
         .cluster(settings.cluster())
+        .addedRuntimes(NodeRuntimes.added(settings.runtime()))
         .placement(settings.placement())
         .dataDirectory(settings.directory())
         .network(true)
