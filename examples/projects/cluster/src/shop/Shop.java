@@ -3,6 +3,7 @@ package shop;
 import io.swarm4j.Swarm;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -24,7 +25,7 @@ public class Shop {
   }
 
   @GetMapping("/quote/{item}")
-  String quote(@PathVariable String item) {
-    return swarm.jobs().call("quote", Map.of("item", item), Duration.ofSeconds(20));
+  CompletionStage<String> quote(@PathVariable String item) {
+    return swarm.jobs().callAsync("quote", Map.of("item", item), Duration.ofSeconds(20));
   }
 }

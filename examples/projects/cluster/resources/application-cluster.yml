@@ -1,0 +1,10 @@
+# The same on all members. MEMBER is needed only because these three share one machine.
+swarm4j:
+  data-directory: target/data/member-${MEMBER}
+  cluster:
+    members: ["127.0.0.1:7710", "127.0.0.1:7720", "127.0.0.1:7730"]
+    listen: 127.0.0.1:77${MEMBER}0
+    secret: ${SHOP_SECRET}
+    failover: 5s
+server.port: 808${MEMBER}
+shop.ledger: target/data
