@@ -171,6 +171,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
               thread, options.time(), logs.get(i), network, options.placement(), first));
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
+    members.onElection(this::announceLeader);
     members.open(() -> led.complete(null));
     host.waiting().join(led, options.startTimeout());
     AddressPlan addresses;
@@ -205,6 +206,15 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
     held.forEach(Agent::start);
     awaitNodes();
+  }
+
+  /** A former leader that is cut off cannot send its agents on to the new one. */
+  private void announceLeader(String leader, long term) {
+    for (LocalNode node : localNodes.values()) {
+      if (faults != null && faults.reaches(node.options.name(), leader)) {
+        node.agent.leaderElected(term);
+      }
+    }
   }
 
   /** A manager's status as the log sees it; null if it is no member. */

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.assembly;
 
+import java.util.function.ObjLongConsumer;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.LocalManagers;
@@ -37,6 +38,15 @@ final class Members {
 
   List<ManagerAssembly> all() {
     return all;
+  }
+
+  /** Tells {@code listener} the name and term of each manager that begins to lead; before open. */
+  void onElection(ObjLongConsumer<String> listener) {
+    for (int i = 0; i < all.size(); i++) {
+      String name = names.get(i);
+      Store store = all.get(i).manager().store();
+      all.get(i).onLeading(() -> listener.accept(name, store.term()));
+    }
   }
 
   /** Opens them all; {@code onLeading} runs whenever one begins to lead. */

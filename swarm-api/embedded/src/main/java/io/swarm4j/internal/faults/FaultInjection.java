@@ -101,6 +101,11 @@ public final class FaultInjection implements AutoCloseable {
     return rules.hasQuorum(manager, managers);
   }
 
+  /** Whether a node gets answers from a manager. */
+  public boolean reaches(String node, String manager) {
+    return rules.talk(node, manager);
+  }
+
   /** A node's way to a manager. */
   public Managers link(String node, String manager, Managers direct) {
     return (receiver, closed) ->

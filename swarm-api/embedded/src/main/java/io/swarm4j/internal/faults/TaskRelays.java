@@ -175,7 +175,7 @@ final class TaskRelays implements BackendRelays {
     return new Route(from, backend, Route.Kind.DIRECT, null, null, choice.address());
   }
 
-  private final class RelayedNames implements NameResolver, Relays {
+  final class RelayedNames implements NameResolver, Relays {
     private final NameResolver names;
 
     RelayedNames(NameResolver names) {
@@ -259,6 +259,11 @@ final class TaskRelays implements BackendRelays {
     @Override
     public List<Ip> servers(List<NetworkId> networks) {
       return names.servers(networks);
+    }
+
+    @Override
+    public boolean isLocal(Ip address) {
+      return names.isLocal(address);
     }
 
     @Override

@@ -99,7 +99,7 @@ class ProgramFaultsTest {
     assertThat(delayed).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
 
     try (var cut = faults.cut("server", "client")) {
-      unanswered("connected,member,7005");
+      var unused = unanswered("connected,member,7005");
     }
     assertThat(ask("datagram,member,7005")).startsWith("member ");
   }

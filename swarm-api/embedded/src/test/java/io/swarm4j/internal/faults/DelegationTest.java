@@ -1,0 +1,23 @@
+package io.swarm4j.internal.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.Runtime;
+import java.lang.reflect.Method;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A default method that a wrapper does not pass on would change a swarm as faults are switched on. */
+class DelegationTest {
+
+  @Test
+  void wrappersPassOnEveryMethod() {
+    assertThat(inherited(ObservedRuntime.class, Runtime.class)).isEmpty();
+    assertThat(inherited(TaskRelays.RelayedNames.class, NameResolver.class)).isEmpty();
+  }
+
+  private static Stream<Method> inherited(Class<?> wrapper, Class<?> type) {
+    return Stream.of(wrapper.getMethods()).filter(method -> method.getDeclaringClass() == type);
+  }
+}
