@@ -9,6 +9,8 @@ services:
     environment: *small-jvm
     ports: ["8080"]
     deploy:
+      update_config: {monitor: 1s}
+      rollback_config: {monitor: 1s}
       placement: {constraints: [node.role == manager]}
 
   orders:

@@ -2,12 +2,16 @@ package shop;
 
 import static io.swarm4j.junit.SwarmTest.Kind.IN_JVM;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.swarm4j.Faults;
 import io.swarm4j.Swarm;
 import io.swarm4j.junit.SwarmTest;
+import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
+import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +51,7 @@ class ShopTest {
   }
 
   @Test
-  void theShopSurvivesTheLossOfANode(Swarm swarm) throws Exception {
+  void theShopSurvivesTheLossOfANode(Swarm swarm, Faults faults) throws Exception {
     Shop shop = new Shop(swarm);
     String before = shop.order("saucer");
     NodeId victim =
@@ -58,7 +62,8 @@ class ShopTest {
             .findFirst()
             .orElseThrow();
 
-    swarm.nodes().halt(victim.toString());
+    faults.powerOff(swarm.nodes().get(victim.toString()).hostname()); // until the test ends
+    await().atMost(LIMIT).until(() -> swarm.view().node(victim).status().state() == NodeState.DOWN);
     swarm.stacks().awaitConverged("shop", LIMIT);
 
     assertThat(swarm.stacks().tasks("shop"))
@@ -68,6 +73,58 @@ class ShopTest {
     awaitEnsemble(shop);
     assertThat(shop.get("/orders")).contains(before);
     assertThat(shop.order("spoon")).contains("spoon");
+  }
+
+  @Test
+  void zooKeeperElectsAnotherLeaderWhenItsLeaderIsCutOff(Swarm swarm, Faults faults)
+      throws Exception {
+    Shop shop = new Shop(swarm);
+    awaitEnsemble(shop);
+    int leader = shop.zooKeeperModes().indexOf("leader");
+    List<String> others = new ArrayList<>(List.of("zk.1", "zk.2", "zk.3"));
+    String deposed = others.remove(leader);
+
+    try (var cut = faults.partition(List.of(deposed), others)) {
+      await().atMost(LIMIT).untilAsserted(() -> assertOthersLead(shop, leader));
+      assertThat(shop.order("sugar")).contains("sugar");
+    }
+
+    awaitEnsemble(shop);
+    assertThat(shop.zooKeeperModes().get(leader)).isEqualTo("follower");
+  }
+
+  /** The bug is a missing time-out. Crashes and resets do not show it, because they are answers. */
+  @Test
+  void onlyAPartitionShowsThatTheGatewayWaitsForEver(Swarm swarm, Faults faults) throws Exception {
+    Shop shop = new Shop(swarm);
+    Faults.Link link = faults.between("gateway", "orders");
+
+    try (var reset = link.reset()) {
+      assertThat(shop.send("GET", "/release", LIMIT).statusCode()).isEqualTo(502);
+    }
+    try (var cut = link.partition()) {
+      assertThatThrownBy(() -> shop.send("GET", "/release", Duration.ofSeconds(3)))
+          .isInstanceOf(HttpTimeoutException.class);
+    }
+  }
+
+  @Test
+  void withATimeOutTheGatewayAnswersDuringAPartition(Swarm swarm, Faults faults) throws Exception {
+    swarm.services().update("shop_gateway", spec -> spec.withEnv("ORDERS_TIMEOUT", "PT1S"));
+    swarm.services().awaitConverged("shop_gateway", LIMIT);
+    Shop shop = new Shop(swarm);
+
+    try (var cut = faults.between("gateway", "orders").partition()) {
+      assertThat(shop.send("GET", "/release", LIMIT).statusCode()).isEqualTo(504);
+    } finally {
+      swarm.services().rollback("shop_gateway"); // the other tests have this swarm, too
+    }
+  }
+
+  private static void assertOthersLead(Shop shop, int cutOff) throws Exception {
+    List<String> modes = shop.zooKeeperModes();
+    assertThat(modes.get(cutOff)).isEqualTo("none");
+    assertThat(modes).containsExactlyInAnyOrder("none", "leader", "follower");
   }
 
   private static void awaitEnsemble(Shop shop) {

@@ -11,6 +11,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.Executors;
 
@@ -38,13 +40,19 @@ public final class Gateway {
   }
 
   private static void forward(HttpExchange exchange) throws IOException {
-    HttpRequest request =
+    HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(ORDERS + exchange.getRequestURI().toString()))
-            .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.noBody())
-            .build();
+            .method(exchange.getRequestMethod(), HttpRequest.BodyPublishers.noBody());
+    // Without this variable the gateway has a bug, on purpose: java.net.http waits for ever.
+    if (ENV.containsKey("ORDERS_TIMEOUT")) {
+      request.timeout(Duration.parse(ENV.get("ORDERS_TIMEOUT")));
+    }
     try {
-      HttpResponse<String> response = CLIENT.send(request, HttpResponse.BodyHandlers.ofString());
+      HttpResponse<String> response =
+          CLIENT.send(request.build(), HttpResponse.BodyHandlers.ofString());
       reply(exchange, response.statusCode(), response.body());
+    } catch (HttpTimeoutException late) {
+      reply(exchange, 504, "orders: " + late);
     } catch (IOException | InterruptedException failure) {
       System.out.println(exchange.getRequestURI() + " has failed: " + failure);
       reply(exchange, 502, "orders: " + failure);

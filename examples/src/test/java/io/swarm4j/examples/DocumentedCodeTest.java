@@ -44,7 +44,8 @@ class DocumentedCodeTest {
           Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),
           Map.entry("docs/processes.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"));
+          Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),
+          Map.entry("docs/testing.md", "examples/projects/services"));
 
   /** All pages that show code. */
   static List<String> pages() throws IOException {

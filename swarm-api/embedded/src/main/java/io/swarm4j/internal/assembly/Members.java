@@ -1,6 +1,5 @@
 package io.swarm4j.internal.assembly;
 
-import java.util.function.ObjLongConsumer;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.LocalManagers;
@@ -12,6 +11,7 @@ import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**

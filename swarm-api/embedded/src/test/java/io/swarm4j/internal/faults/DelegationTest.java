@@ -8,7 +8,9 @@ import java.lang.reflect.Method;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A default method that a wrapper does not pass on would change a swarm as faults are switched on. */
+/**
+ * A default method that a wrapper does not pass on would change a swarm as faults are switched on.
+ */
 class DelegationTest {
 
   @Test
