@@ -234,6 +234,10 @@
               <exclude>io.swarm4j.network.shaded</exclude>
               <!-- Only records of this project implement these, with a method for each of their components. -->
               <exclude>io.swarm4j.*Builder$With#*()</exclude>
+              <!-- New elements of an annotation, with defaults, which japicmp takes for abstract methods. -->
+              <exclude>io.swarm4j.junit.SwarmTest#stack()</exclude>
+              <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
+              <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>
