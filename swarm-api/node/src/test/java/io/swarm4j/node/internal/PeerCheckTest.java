@@ -52,7 +52,7 @@ class PeerCheckTest {
 
   @Test
   void aReadyNodeOfAnotherMachineThatTakesNoConnectionIsNamed() throws IOException {
-    InetAddress loopback = InetAddress.getByName("127.0.0.1");
+    InetAddress loopback = InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
     try (ServerSocket open = new ServerSocket(0, 5, loopback);
         Socket closed = new Socket()) {
       closed.bind(new InetSocketAddress(loopback, 0));

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.relay;
 
+import io.grpc.StatusRuntimeException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoreObject;
@@ -7,15 +8,16 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
+import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.View;
-import io.swarm4j.store.codec.RecordCodec;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.SafeFile;
 import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +44,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SavedNetworkState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SavedNetworkState.class);
-  private static final RecordCodec CODEC = RecordCodec.create();
+  private static final RecordMarshaller<FromManager> FORMAT =
+      new RecordMarshaller<>(FromManager.class);
 
   /** How long a manager has to tell the present state, which spares the plane a step back. */
   static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -96,11 +99,11 @@ public final class SavedNetworkState implements AutoCloseable {
     try {
       Seal seal = seal(own.credentials().key());
       byte[] clear = seal.open(ByteBuffer.wrap(Files.readAllBytes(file)), machine);
-      if (CODEC.decode(FromManager.class, clear) instanceof Reachable last
+      if (FORMAT.parse(new ByteArrayInputStream(clear)) instanceof Reachable last
           && state.beginWith(REVISION, last.puts())) {
         LOG.info("names and addresses are those last known, until a manager answers");
       }
-    } catch (IOException | SwarmException unfit) {
+    } catch (IOException | SwarmException | StatusRuntimeException unfit) {
       LOG.info("{} is from before the machine's start, or damaged; waiting for a manager", file);
       LOG.debug("it is not used", unfit);
     }
@@ -139,7 +142,7 @@ public final class SavedNetworkState implements AutoCloseable {
       Files.deleteIfExists(file);
     } else if (!objects.equals(saved) || !key.equals(sealedWith)) {
       Reachable whole = new Reachable(REVISION, true, false, objects, List.of());
-      SafeFile.write(file, seal(key).seal(CODEC.encode(FromManager.class, whole), machine));
+      SafeFile.write(file, seal(key).seal(FORMAT.stream(whole).readAllBytes(), machine));
     }
     seen = view;
     saved = objects;
