@@ -299,7 +299,7 @@ final class SimulatedMember implements Formation.Member {
   }
 
   @Override
-  public void failed(String reason) {
-    cluster.note("member " + name() + " tries again: " + reason);
+  public void delayed(String reason) {
+    cluster.note("member " + name() + " is delayed: " + reason);
   }
 }

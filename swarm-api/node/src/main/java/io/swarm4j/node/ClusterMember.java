@@ -392,7 +392,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   @Override
-  public void failed(String reason) {
+  public void delayed(String reason) {
     if (!closing) {
       LOG.atLevel(reason.startsWith("waits") ? Level.INFO : Level.WARN)
           .log("this member is not part of its cluster yet: {}", reason);

@@ -114,7 +114,7 @@ class ClusterTest {
   }
 
   @Test
-  void membersWithAnotherSecretOrListOrDirectoryFormNothingAndSayWhy() {
+  void membersWithAnotherSecretOrListOrDirectoryFormNothingAndSayWhatMendsIt() {
     SwarmNode first = cluster.start(0);
     SwarmNode second = cluster.start(1);
     String third = cluster.addresses.get(2);
@@ -147,5 +147,25 @@ class ClusterTest {
     awaitTrouble(odd, "data directory", foreign.toString(), swarmOf(first).toString());
     assertThat(odd.isMember()).isFalse();
     assertThat(first.troubles()).isEmpty();
+
+    odd.close();
+    second.close();
+    aLostMajorityIsRecoveredFrom(first);
+  }
+
+  private void aLostMajorityIsRecoveredFrom(SwarmNode survivor) {
+    ClusterId swarm = swarmOf(survivor);
+    cluster.loseDisk(1);
+    cluster.loseDisk(2);
+    SwarmNode second = cluster.start(1);
+    SwarmNode third = cluster.start(2);
+    awaitTrouble(second, "recover " + cluster.addresses.get(0) + " with forceNewCluster");
+    survivor.close();
+
+    SwarmNodeBuilder builder = cluster.builder(0);
+    try (SwarmNode recovered = builder.forceNewCluster(builder.planRecovery())) {
+      awaitWhole(List.of(recovered, second, third));
+      assertThat(swarmOf(third)).isEqualTo(swarm);
+    }
   }
 }

@@ -49,6 +49,7 @@ public final class Formation {
   private final SortedMap<String, Peer> peers = new TreeMap<>();
   private volatile Heard heard = new Heard(new TreeMap<>(), new TreeMap<>(), null);
   private List<String> warned = List.of();
+  private List<String> reported = List.of();
   private Duration pause = FIRST_PAUSE;
   private Duration rest = FIRST_PAUSE;
   private Timer timer = Timer.NONE;
@@ -95,8 +96,8 @@ public final class Formation {
     /** Tells the operator of a conflict between members; called once for each. */
     void warn(String conflict);
 
-    /** Tells the operator why a step has failed and is repeated; called once for each reason. */
-    void failed(String reason);
+    /** Tells the operator why this member does not get further; called once for each reason. */
+    void delayed(String reason);
   }
 
   /** What was heard last, for other threads. */
@@ -231,11 +232,7 @@ public final class Formation {
     }
     Standing own = member.standing();
     Survey survey = survey(own, heard);
-    List<String> conflicts = survey.conflicts();
-    conflicts.stream().filter(each -> !warned.contains(each)).forEach(member::warn);
-    if (survey.silent().isEmpty() || !conflicts.isEmpty()) {
-      warned = conflicts;
-    }
+    report(survey);
     boolean deadEnd = own.phase() == Phase.FORMING && survey.isDeadEnd();
     if (!deadEnd) {
       peers.values().forEach(peer -> peer.deadEnds = 0);
@@ -257,6 +254,22 @@ public final class Formation {
       } else if (deadEnd && peers.values().stream().allMatch(p -> p.deadEnds >= CONFIRMATIONS)) {
         act(() -> member.discard("swarm " + own.swarm() + " cannot become complete"));
       }
+    }
+  }
+
+  /** Tells of each conflict once, and of what an outsider waits for once that has lasted. */
+  private void report(Survey survey) {
+    List<String> conflicts = survey.conflicts();
+    conflicts.stream().filter(each -> !warned.contains(each)).forEach(member::warn);
+    if (survey.silent().isEmpty() || !conflicts.isEmpty()) {
+      warned = conflicts;
+    }
+    if (survey.own().activity() == Activity.STOPPED && pause.equals(LONGEST_PAUSE)) {
+      List<String> obstacles = survey.obstacles();
+      obstacles.stream()
+          .filter(each -> !reported.contains(each) && !conflicts.contains(each))
+          .forEach(member::delayed);
+      reported = obstacles;
     }
   }
 
@@ -289,7 +302,7 @@ public final class Formation {
       return;
     }
     if (!failure.equals(before)) {
-      member.failed(failure);
+      member.delayed(failure);
     }
     resting = true;
     loop.schedule(rest, this::askAnew);

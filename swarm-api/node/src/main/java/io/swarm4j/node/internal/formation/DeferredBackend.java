@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.formation;
 
+import java.util.ArrayList;
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
 import io.swarm4j.agent.Runtime;
@@ -59,8 +60,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   private final Loop loop;
   private final Waiting waiting;
   private final Supplier<UnavailableException> absence;
-  private final Set<CompletableFuture<Host>> waits =
-      Collections.newSetFromMap(new IdentityHashMap<>());
+  private final List<CompletableFuture<Host>> waits = new ArrayList<>();
   private final Set<Watch> watches = new LinkedHashSet<>();
   private volatile @Nullable Host present;
   private boolean ended;
@@ -116,7 +116,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
         (found, failure) -> {
           limit.cancel();
           synchronized (this) {
-            waits.remove(wait);
+            waits.removeIf(CompletableFuture::isDone);
           }
         });
   }
