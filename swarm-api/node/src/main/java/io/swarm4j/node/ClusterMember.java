@@ -184,7 +184,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       file.save(Phase.FORMED, members);
     }
     phase = Phase.FORMED;
-    member.onHost(backend::use);
+    member.formed(backend::use);
     node.becameMember();
   }
 
@@ -229,7 +229,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (part != null && part.manager().isLeading()) {
       return Activity.LEADING;
     }
-    return part != null && member.troubles().isEmpty() ? Activity.FOLLOWING : Activity.LEADERLESS;
+    boolean led =
+        part != null && (phase == Phase.FORMED ? member.troubles().isEmpty() : !part.isLeaderless());
+    return led ? Activity.FOLLOWING : Activity.LEADERLESS;
   }
 
   private @Nullable ManagerPart manager() {

@@ -677,7 +677,7 @@ public final class SwarmNode implements AutoCloseable {
       return List.of(isLocked() ? "this manager is locked" : "this node is in no swarm");
     }
     List<String> found = new ArrayList<>(cluster == null ? List.of() : cluster.troubles());
-    if (present != null) {
+    if (present != null && isMember()) {
       found.addAll(present.troubles());
     }
     return found;

@@ -9,6 +9,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import io.swarm4j.agent.jvm.JvmRuntime;
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.Workers;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ConflictException;
@@ -31,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members with one configuration, over real connections; the simulator has the races. */
 @Tag("slow")
-@Timeout(180)
+@Timeout(300)
 class ClusterTest {
   private static final String NEXT_SECRET = "another secret, as long as the first";
 
@@ -58,7 +62,17 @@ class ClusterTest {
     Swarm early = last.swarm();
     CompletableFuture<?> event = new CompletableFuture<>();
     early.watch(any -> event.complete(null));
-    SwarmNode first = cluster.start(0);
+    CompletableFuture<Long> token = new CompletableFuture<>();
+    Workers workers =
+        Workers.builder()
+            .singleton(
+                "billing",
+                lease -> {
+                  token.complete(lease.token());
+                  lease.awaitEnd();
+                })
+            .build();
+    SwarmNode first = cluster.start(cluster.builder(0).declare(workers));
 
     awaitTrouble(first, "waits for " + cluster.addresses.get(1) + " (Connection refused");
     assertThat(first.isMember()).isFalse();
@@ -68,7 +82,23 @@ class ClusterTest {
         .isInstanceOf(UnavailableException.class)
         .hasMessageContaining(cluster.addresses.get(1));
 
-    SwarmNode second = cluster.start(1);
+    AtomicBoolean fit = new AtomicBoolean();
+    RuntimeFactory unfitAtFirst =
+        (node, time, loop) -> {
+          if (!fit.get()) {
+            throw new UnavailableException("no runtime yet");
+          }
+          return JvmRuntime.builder(time).build();
+        };
+    SwarmNode second = cluster.start(cluster.builder(1).addRuntime(unfitAtFirst));
+    awaitTrouble(second, "no runtime yet");
+    TestCluster.await(() -> last.identity().isPresent(), last::troubles);
+
+    assertThat(token).as("work in a swarm that is not complete").isNotDone();
+    assertThat(last.isMember()).isFalse();
+
+    fit.set(true);
+    token.get();
     last.whenMember().toCompletableFuture().get();
     awaitWhole(List.of(first, second, last));
     early.services().create(idle("web", 3));
@@ -97,7 +127,7 @@ class ClusterTest {
         returned::troubles);
     awaitWhole(List.of(first, second, last));
 
-    assertThat(first.swarm().services().list()).hasSize(1);
+    assertThat(first.swarm().services().get("web")).isNotNull();
     first.close();
     second.close();
     awaitTrouble(last, "waits for", cluster.addresses.get(0), cluster.addresses.get(1));

@@ -1,5 +1,6 @@
 package io.swarm4j.formation.internal;
 
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
@@ -90,7 +91,7 @@ public final class Seats {
         .filter(node -> !isReachable(node) && !isListed(members, address(node)))
         .filter(
             node ->
-                node.status().state() == NodeState.DOWN
+                (node.status().state() == NodeState.DOWN && hasReported(node))
                     || node.status().since().plus(ARRIVAL).isBefore(now))
         .min(
             Comparator.comparing((Node node) -> !node.hostname().equals(hostname))
@@ -137,6 +138,11 @@ public final class Seats {
 
   private static boolean isListed(MemberList members, @Nullable String address) {
     return !members.dns() && address != null && members.entries().contains(address);
+  }
+
+  /** The members of a swarm that is still forming have not, and count as down. */
+  private static boolean hasReported(Node node) {
+    return !node.description().equals(NodeDescription.UNKNOWN.withHostname(node.hostname()));
   }
 
   private static boolean isReachable(Node node) {

@@ -257,7 +257,7 @@ public final class ManagerPart implements AutoCloseable {
   }
 
   /** Whether a reader of the present state would have to wait for other managers. */
-  boolean isLeaderless() {
+  public boolean isLeaderless() {
     NodeId named = group.leader(); // a leader that steps down still names itself for a moment
     boolean led = manager.isLeading() || (named != null && !named.equals(self));
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());

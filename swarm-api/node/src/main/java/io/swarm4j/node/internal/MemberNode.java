@@ -128,6 +128,10 @@ public final class MemberNode implements AutoCloseable {
   private volatile NodeSettings settings;
   private volatile AuditTrail audit;
   private @Nullable MeetService members;
+
+  /** Completes when the agent may start. */
+  private volatile CompletableFuture<@Nullable Void> inUse = CompletableFuture.completedFuture(null);
+
   private Consumer<@Nullable Host> hostListener = any -> {};
   private @Nullable AutoCloseable following;
   private volatile @Nullable ManagerPart manager;
@@ -305,12 +309,19 @@ public final class MemberNode implements AutoCloseable {
   public synchronized void shareWith(MeetService others, AuditTrail ofFacade) {
     members = others;
     audit = ofFacade;
+    inUse = new CompletableFuture<>();
   }
 
-  /** Tells a listener what the facade stands on, now and at each change; null on a worker. */
-  public synchronized void onHost(Consumer<@Nullable Host> listener) {
+  /**
+   * The configured cluster is formed. Only now does the agent start, because what it declares would
+   * run, and a swarm that is still forming may be given up.
+   *
+   * @param listener told what the facade stands on, now and at each change; null on a worker
+   */
+  public synchronized void formed(Consumer<@Nullable Host> listener) {
     hostListener = listener;
     listener.accept(host);
+    inUse.complete(null);
   }
 
   /** Continues as a manager, or begins to be one. Blocks while files are read. */
@@ -492,7 +503,7 @@ public final class MemberNode implements AutoCloseable {
     if (closed) {
       return;
     }
-    agent.start();
+    var unused = inUse.thenRun(agent::start);
     endDrain();
     if (part != null) {
       announceUntilHeard(part);
