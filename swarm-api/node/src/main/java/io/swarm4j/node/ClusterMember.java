@@ -230,7 +230,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       return Activity.LEADING;
     }
     boolean led =
-        part != null && (phase == Phase.FORMED ? member.troubles().isEmpty() : !part.isLeaderless());
+        part != null
+            && (phase == Phase.FORMED ? member.troubles().isEmpty() : !part.isLeaderless());
     return led ? Activity.FOLLOWING : Activity.LEADERLESS;
   }
 

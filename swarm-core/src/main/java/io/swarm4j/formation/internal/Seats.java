@@ -1,9 +1,9 @@
 package io.swarm4j.formation.internal;
 
-import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.UnavailableException;

@@ -130,7 +130,8 @@ public final class MemberNode implements AutoCloseable {
   private @Nullable MeetService members;
 
   /** Completes when the agent may start. */
-  private volatile CompletableFuture<@Nullable Void> inUse = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<@Nullable Void> inUse =
+      CompletableFuture.completedFuture(null);
 
   private Consumer<@Nullable Host> hostListener = any -> {};
   private @Nullable AutoCloseable following;

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.formation;
 
-import java.util.ArrayList;
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
 import io.swarm4j.agent.Runtime;
@@ -34,8 +33,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
