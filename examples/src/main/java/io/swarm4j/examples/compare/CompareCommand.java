@@ -88,7 +88,13 @@ public final class CompareCommand implements Callable<Integer> {
     List<Long> seeds =
         only.isEmpty() ? LongStream.range(seed, seed + sequences).boxed().toList() : only;
     List<Long> differing = new ArrayList<>();
+    int done = 0;
     for (long each : seeds) {
+      if (done > 0 && done % 20 == 0) {
+        out.println(done + " of " + seeds.size() + " sequences are done");
+        out.flush();
+      }
+      done++;
       List<Step> steps = Sequences.of(each);
       List<Finding> findings = comparison.run(steps);
       if (!findings.isEmpty()) {

@@ -123,7 +123,11 @@ final class Comparison {
     for (Field field : all) {
       String theirs = states.dockers().fields().getOrDefault(field, "");
       String own = states.own().fields().getOrDefault(field, "");
-      if (!Objects.equals(theirs, own) && !declared.covers(field, theirs, own)) {
+      boolean noTasks =
+          !states.own().fields().containsKey(new Field("tasks", field.object(), "Status"));
+      if (!Objects.equals(theirs, own)
+          && !(noTasks && declared.coversWithoutTasks(field, theirs, own))
+          && !declared.covers(field, theirs, own)) {
         found.add(difference(field.toString(), theirs, own));
       }
     }

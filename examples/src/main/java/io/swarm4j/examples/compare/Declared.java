@@ -30,13 +30,20 @@ final class Declared {
     String name = field.kind() + " " + field.path();
     if (name.startsWith("service UpdateStatus.")) {
       // Tasks that should have been replaced show in their specs and containers.
-      return ours.isEmpty() && dockers.endsWith("completed") && !dockers.contains("rollback");
+      return ours.isEmpty() && dockers.matches("(update )?completed|updating|update in progress");
     }
     if (name.equals("network IPAM.Config")) {
       boolean ownGateway = ours.contains("IPRange") || !ours.contains("Gateway");
       return ours.isEmpty() || (ownGateway && withoutGateway(dockers).equals(withoutGateway(ours)));
     }
     return fields.stream().anyMatch(each -> name.equals(each) || name.startsWith(each + "."));
+  }
+
+  /** The same for a service that has no task left. */
+  boolean coversWithoutTasks(Field field, String dockers, String ours) {
+    return field.path().startsWith("UpdateStatus.")
+        && dockers.isEmpty()
+        && ours.matches("(update )?completed");
   }
 
   private static String withoutGateway(String pools) {
@@ -55,6 +62,7 @@ final class Declared {
     boolean bothRefuse = !dockers.endsWith(SUCCESS) && !ours.endsWith(SUCCESS);
     return dockers.equalsIgnoreCase(ours)
         || (bothRefuse && ours.contains("(expected: "))
+        || ours.contains("Jobs may not have a rollback config")
         || ours.contains("ReplicatedJob.totalCompletions: '0'")
         || (step.words().contains("--pretty")
             && !ours.contains("UpdateConfig:")

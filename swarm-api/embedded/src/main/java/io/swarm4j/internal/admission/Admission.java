@@ -289,7 +289,9 @@ public final class Admission {
         Fault.Code.CONTRADICTION,
         path,
         wish.network(),
-        "another network: a service cannot be explicitly attached to the ingress network");
+        "another network: Service cannot be explicitly attached to the ingress network \""
+            + network.name()
+            + "\"");
     Ip address = wish.address();
     if (address != null) {
       boolean single = spec.mode() instanceof ServiceMode.Replicated mode && mode.replicas() <= 1;

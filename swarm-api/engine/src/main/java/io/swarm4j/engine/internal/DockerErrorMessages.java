@@ -67,6 +67,7 @@ final class DockerErrorMessages {
               "ClusterSpec\\.certificateExpiry",
               fault -> "minimum certificate expiry time is: 1h0m0s"),
           text("ServiceSpec\\.update", fault -> "Jobs may not have an update config"),
+          text("ServiceSpec\\.rollback", fault -> "Jobs may not have a rollback config"),
           text(
               "ServiceSpec\\.task",
               fault -> "TaskTemplate is missing; give at least ContainerSpec.Image in it"),

@@ -29,7 +29,8 @@ public final class ServiceJson {
     node.set("Endpoint", EndpointJson.endpoint(service, view));
     UpdateStatus status = service.updateStatus();
     // An update that changes nothing has not been rolled back, whatever became of the one before.
-    if (status != null && !(service.repeated() && isOver(status.state()))) {
+    boolean over = status != null && (isOver(status.state()) || service.spec().mode().isJob());
+    if (status != null && !(service.repeated() && over)) {
       node.set("UpdateStatus", status(status));
     }
     if (service.job() != null) {
