@@ -1,12 +1,10 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -19,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeLease {
   private final Loop loop;
   private final Consumer<FailoverTiming> expired;
-  private final Map<TaskId, Container> fenced = new ConcurrentHashMap<>();
+  private final Map<TaskRun, Container> fenced = new ConcurrentHashMap<>();
   private @Nullable Loop watchdog;
   private @Nullable FailoverTiming timing;
   private Instant end = Instant.MIN;
@@ -42,14 +40,14 @@ final class NodeLease {
   void assigned(TaskRun run) {
     Container container = run.container();
     if (run.isFenced() && container != null) {
-      fenced.put(run.id(), container);
+      fenced.put(run, container);
     } else {
       removed(run);
     }
   }
 
   void removed(TaskRun run) {
-    fenced.remove(run.id());
+    fenced.remove(run);
   }
 
   /** The swarm's timing as the leader last told it; null if it has no leases. */
@@ -82,11 +80,14 @@ final class NodeLease {
     }
   }
 
-  /** On the watchdog. The agent hears of the expiry before it hears that a container has ended. */
+  /** On the watchdog. */
   private void interrupt(FailoverTiming told) {
-    List<Container> containers = List.copyOf(fenced.values());
+    fenced.forEach(
+        (run, container) -> {
+          run.stoppedByWatchdog();
+          container.stop(told.stopGrace());
+        });
     loop.execute(() -> expire(told));
-    containers.forEach(container -> container.stop(told.stopGrace()));
   }
 
   private void expire(FailoverTiming told) {

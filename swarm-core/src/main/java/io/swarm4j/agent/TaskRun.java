@@ -44,6 +44,8 @@ final class TaskRun {
   /** Variable that tells a fenced task its token. */
   static final String FENCING_TOKEN = "SWARM_FENCING_TOKEN";
 
+  private static final String LEASE_EXPIRED = "the lease of its node has expired";
+
   private final Agent agent;
   private final Loop loop;
   private final TaskId id;
@@ -62,6 +64,7 @@ final class TaskRun {
   private boolean stopping;
   private boolean gone;
   private boolean givenUp;
+  private volatile boolean stoppedByWatchdog;
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
     this.agent = agent;
@@ -451,7 +454,12 @@ final class TaskRun {
 
   /** Ends it within {@code grace}, also if it is stopping already with more time. */
   void loseLease(Duration grace) {
-    leaveNode(grace, "the lease of its node has expired");
+    leaveNode(grace, LEASE_EXPIRED);
+  }
+
+  /** However its container ends from now on, that is not its own result. Any thread. */
+  void stoppedByWatchdog() {
+    stoppedByWatchdog = true;
   }
 
   /**
@@ -520,7 +528,9 @@ final class TaskRun {
     }
     endHealth();
     withExitCode(exit.code());
-    if (exit.code() == 0 && exit.reason() instanceof Reason.StartFailed) {
+    if (stoppedByWatchdog) {
+      endWithNode(LEASE_EXPIRED);
+    } else if (exit.code() == 0 && exit.reason() instanceof Reason.StartFailed) {
       become(TaskState.FAILED, "started", exit.message(), exit.reason());
     } else if (exit.code() == 0) {
       become(TaskState.COMPLETE, "finished", "", exit.reason());
@@ -590,6 +600,10 @@ final class TaskRun {
   }
 
   private void fail(Throwable failure) {
+    if (stoppedByWatchdog) {
+      loseLease(Duration.ZERO);
+      return;
+    }
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()

@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,6 +75,17 @@ class NodeLeaseTest {
     manager.passSeconds(5);
 
     assertThat(manager.runtime.running()).containsExactly(fenced.task().id());
+  }
+
+  @Test
+  void aTaskThatTheWatchdogHasStoppedHasNotCompleted() {
+    manager.agent.watchLeaseOn(manager.time.newLoop("lease"));
+    manager.start().assign(true, fenced);
+    manager.unconfirmed = Duration.ofMinutes(1);
+
+    manager.passSeconds(6);
+
+    assertThat(manager.state(fenced)).isEqualTo(TaskState.SHUTDOWN);
   }
 
   @Test

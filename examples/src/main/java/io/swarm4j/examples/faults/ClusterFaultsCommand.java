@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -46,8 +47,8 @@ public final class ClusterFaultsCommand implements Callable<Integer> {
     System.out.println("seed " + seed);
     Path directory = DataFolder.create();
     List<String> violations;
-    try (ClusterRun run =
-        new ClusterRun(directory, seed, Duration.ofSeconds(failover), System.out::println)) {
+    Consumer<String> log = System.out::println;
+    try (ClusterRun run = new ClusterRun(directory, seed, Duration.ofSeconds(failover), log)) {
       violations = run.run(faults);
     }
     if (!violations.isEmpty()) {

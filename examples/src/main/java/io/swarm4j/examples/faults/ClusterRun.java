@@ -48,7 +48,7 @@ final class ClusterRun implements AutoCloseable {
   /** At least two scheduled runs are due during each failover. */
   private static int period(Duration failover) {
     return IntStream.of(30, 10, 5, 2)
-        .filter(seconds -> 2 * seconds <= failover.toSeconds())
+        .filter(seconds -> 2L * seconds <= failover.toSeconds())
         .findFirst()
         .orElse(1);
   }

@@ -134,7 +134,12 @@ public final class MemberCluster implements AutoCloseable {
   /** The member that leads. */
   public int leader() throws InterruptedException {
     String[] answer = {""};
-    await("a leader", () -> (answer[0] = process(1).ask("leader")).matches("OK m\\d"));
+    await(
+        "a leader",
+        () -> {
+          answer[0] = process(1).ask("leader");
+          return answer[0].matches("OK m[0-9]");
+        });
     return Integer.parseInt(answer[0].substring("OK m".length()));
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -17,8 +18,8 @@ class ClusterRunTest {
   @Test
   @Timeout(600)
   void workersSurviveEachKindOfFault() throws Exception {
-    try (ClusterRun run =
-        new ClusterRun(directory, 7, Duration.ofSeconds(5), System.out::println)) {
+    Consumer<String> log = System.out::println;
+    try (ClusterRun run = new ClusterRun(directory, 7, Duration.ofSeconds(5), log)) {
       assertThat(run.run(ClusterRun.Kind.values().length)).isEmpty();
     }
   }
