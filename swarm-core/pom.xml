@@ -21,6 +21,8 @@
     <former.factories>
       io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.JobPolicy:6
+      io.swarm4j.model.ClusterSpec:18
+      io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.NodeDescription:11
     </former.factories>
   </properties>
