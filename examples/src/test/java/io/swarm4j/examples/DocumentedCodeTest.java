@@ -26,10 +26,12 @@ class DocumentedCodeTest {
 
   private static final String TESTS = "examples/src/test/java/io/swarm4j/examples/";
 
-  /** Where the code of a page is compiled. */
+  /** Where the code of a page is compiled; several places are separated by spaces. */
   private static final Map<String, String> SOURCES =
       Map.ofEntries(
-          Map.entry("README.md", "examples/src/main/java/io/swarm4j/examples/Hello.java"),
+          Map.entry(
+              "README.md",
+              "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects"),
           Map.entry("docs/availability.md", TESTS + "AvailabilityTest.java"),
           Map.entry("docs/cluster.md", "examples/projects/cluster"),
           Map.entry("docs/workers.md", "examples/projects/cluster"),
@@ -65,7 +67,11 @@ class DocumentedCodeTest {
   void everyBlockStandsInTheSource(String page) throws IOException {
     assertThat(SOURCES).containsKey(page);
     Path root = Path.of("..");
-    String code = unindented(read(root.resolve(SOURCES.get(page))));
+    StringBuilder sources = new StringBuilder();
+    for (String place : SOURCES.get(page).split(" ")) {
+      sources.append(read(root.resolve(place)));
+    }
+    String code = unindented(sources.toString());
     Matcher blocks = BLOCK.matcher(Files.readString(root.resolve(page)));
     int count = 0;
     while (blocks.find()) {
