@@ -42,7 +42,7 @@ public record Places(
    * host counts as chosen, so that it follows the host's changes; any other as named.
    */
   public Places listedAt(HostPort entry) {
-    if (named.advertise() != null) {
+    if (named.advertise() != null || entry.equals(named.listen())) {
       return this;
     }
     boolean own =

@@ -193,4 +193,17 @@ class PlacesTest {
 
     assertThat(watch.troubles()).isEmpty();
   }
+
+  @Test
+  void aListedMemberThatListensElsewhereAtItsNextStartIsFoundThere() {
+    HostPort first = HostPort.parse("127.0.0.11:2377");
+    HostPort next = HostPort.parse("127.0.0.21:2377");
+    Places listed =
+        Places.of(new NodeAddresses(first, null, null)).listedAt(first).settle(List.of());
+
+    Places moved = listed.reconfigured(new NodeAddresses(next, null, null)).settle(List.of());
+
+    assertThat(listed.inUse().advertisedHost()).isEqualTo(first.host());
+    assertThat(moved.inUse().advertisedHost()).isEqualTo(next.host());
+  }
 }
