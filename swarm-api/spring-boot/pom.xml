@@ -80,5 +80,10 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-programs</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -258,6 +258,27 @@ class InstalledNodeTest {
   }
 
   @Test
+  void aStackOfProgramsNeedsNoEngine() throws Exception {
+    Path file =
+        Files.writeString(
+            home.resolve("shop.yml"),
+            """
+            services:
+              idle: {image: "idle:1", x-program: {command: sleep 600}}
+            """);
+
+    Process up = start("up", "--docker-host", "unix://" + home + "/absent.sock", file.toString());
+
+    assertThat(up.inputReader(UTF_8).lines().takeWhile(line -> !line.startsWith("Ctrl-C")))
+        .anyMatch(line -> line.startsWith("all services run"))
+        .noneMatch(line -> line.startsWith("warning"));
+    List<ProcessHandle> started = up.descendants().toList();
+    up.destroy();
+    assertThat(up.waitFor()).isEqualTo(ENDED_BY_SIGTERM);
+    assertThat(started).isNotEmpty().noneMatch(ProcessHandle::isAlive);
+  }
+
+  @Test
   void aSwarmEndsAtOnceThoughAServiceNeverRuns() throws Exception {
     Path file =
         Files.writeString(

@@ -3,6 +3,7 @@ package io.swarm4j.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.model.ServiceSpec;
@@ -48,6 +49,13 @@ class SwarmAutoConfigurationTest {
     }
   }
 
+  static class Unchanged {
+    @Bean
+    Program worker() {
+      return Program.command("sleep", "600");
+    }
+  }
+
   static class Broken {
     @Bean
     @Lazy
@@ -80,7 +88,8 @@ class SwarmAutoConfigurationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {Plain.class, NeedsTheSwarm.class, NeedsItThroughAnother.class})
+  @ValueSource(
+      classes = {Plain.class, NeedsTheSwarm.class, NeedsItThroughAnother.class, Unchanged.class})
   void eachBeanOfTheTypeIsAnImage(Class<?> application) {
     assertWorkerRuns(context(application, SwarmAutoConfiguration.class));
     assertWorkerRuns(context(SwarmAutoConfiguration.class, application));

@@ -28,12 +28,12 @@ class ContainerNetworkTest {
       services:
         client:
           image: peer
-          ports: ["8080"]
+          ports: ["7080"]
           extra_hosts: ["legacy:10.1.2.3"]
         server:
           image: peer
           hostname: "member{{.Task.Slot}}"
-          ports: ["8080"]
+          ports: ["7080"]
           deploy: {replicas: 2}
       """;
 
@@ -76,8 +76,8 @@ class ContainerNetworkTest {
     "channel, 7002",
     "asynchronous, 7003",
     "socket, 7004",
-    "url, 8080",
-    "http, 8080",
+    "url, 7080",
+    "http, 7080",
     "datagram, 7005",
     "connected, 7005"
   })
@@ -92,7 +92,7 @@ class ContainerNetworkTest {
   @CsvSource({
     "socket, 7001",
     "asynchronous, 7003",
-    "http, 8080",
+    "http, 7080",
     "datagram, 7005",
     "connected, 7005"
   })

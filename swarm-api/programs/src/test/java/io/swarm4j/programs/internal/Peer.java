@@ -32,11 +32,11 @@ import javax.naming.directory.InitialDirContext;
 
 /**
  * A program that knows nothing of a swarm. It serves with each kind of socket, always on the
- * wildcard address, and answers {@code HOSTNAME PEER-ADDRESS LOCAL-PORT}. On port 8080 it also does
+ * wildcard address, and answers {@code HOSTNAME PEER-ADDRESS LOCAL-PORT}. On port 7080 it also does
  * what the query of a request says.
  */
 public final class Peer {
-  static final int HTTP = 8080;
+  static final int HTTP = 7080;
   static final int BLOCKING = 7001;
   static final int CHANNEL = 7002;
   static final int ASYNCHRONOUS = 7003;

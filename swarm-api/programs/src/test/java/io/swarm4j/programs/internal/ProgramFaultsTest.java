@@ -27,7 +27,7 @@ class ProgramFaultsTest {
       services:
         client:
           image: peer
-          ports: ["8080"]
+          ports: ["7080"]
         server:
           image: peer
           hostname: member
@@ -84,7 +84,7 @@ class ProgramFaultsTest {
     CompletableFuture<String> balanced;
     try (var cut = faults.between("client", "server").partition()) {
       direct = unanswered("socket,member,7001");
-      balanced = unanswered("http,server,8080");
+      balanced = unanswered("http,server,7080");
     }
     assertThat(direct).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");
     assertThat(balanced).succeedsWithin(Peers.LIMIT).asString().startsWith("member ");

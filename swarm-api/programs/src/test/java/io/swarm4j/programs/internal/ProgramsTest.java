@@ -78,7 +78,7 @@ class ProgramsTest {
         services:
           app:
             image: peer
-            ports: ["8080"]
+            ports: ["7080"]
             command: [/run/secrets/token, /etc/app.conf, /data/notes, "$${SWARM_VOLUMES_DIR}/s_data/notes"]
             secrets: [token]
             configs: [{source: settings, target: /etc/app.conf}]
