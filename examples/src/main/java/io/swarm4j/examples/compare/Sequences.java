@@ -108,7 +108,10 @@ final class Sequences {
                           ? Flags.REMOVALS
                           : kind < 50 && !runs ? Flags.ANY : Flags.HARMLESS));
       // Docker never lets go of the networks of a job's tasks.
-      if (!jobs.contains(service.toLowerCase(Locale.ROOT)) || !flag.contains("--network")) {
+      boolean leaks = jobs.contains(service.toLowerCase(Locale.ROOT)) && flag.contains("--network");
+      // Both store a relative path, and then reject task after task: no state at rest follows.
+      boolean loops = runs && flag.contains("=relative");
+      if (!leaks && !loops) {
         flags.add(flag.replace("[-add]", update ? "-add" : ""));
       }
     }
