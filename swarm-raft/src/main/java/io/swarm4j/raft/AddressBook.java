@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * Where the managers are, by identity. Thread-safe.
@@ -16,11 +17,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class AddressBook {
   private final Map<String, InetSocketAddress> addresses = new ConcurrentHashMap<>();
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final List<Consumer<String>> movers = new CopyOnWriteArrayList<>();
 
   /** Sets the address of a member; connections to its former address are given up. */
   public void put(String member, InetSocketAddress address) {
-    if (!address.equals(addresses.put(member, address))) {
+    InetSocketAddress former = addresses.put(member, address);
+    if (!address.equals(former)) {
       listeners.forEach(Runnable::run);
+      if (former != null) {
+        movers.forEach(listener -> listener.accept(member));
+      }
     }
   }
 
@@ -32,6 +38,12 @@ public final class AddressBook {
   /** All that are known. */
   public Map<String, InetSocketAddress> all() {
     return Map.copyOf(addresses);
+  }
+
+  /** Tells of each member whose address is replaced; returns what ends that. */
+  Runnable onMove(Consumer<String> listener) {
+    movers.add(listener);
+    return () -> movers.remove(listener);
   }
 
   /** Has a task run after each change; returns what ends that. */

@@ -141,7 +141,9 @@ final class RaftNode implements AutoCloseable {
               ::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
-        closeFirst(new OpenConnections(new PeerConnections(built, group, own), loop)::close);
+        OpenConnections open = new OpenConnections(new PeerConnections(built, group, own), loop);
+        closeFirst(open::close);
+        closeFirst(tcp.addresses().onMove(open::moved));
         RatisFollower follower = new RatisFollower(built, own, tcp.addresses()::find);
         watch.begin(follower, options.time().newLoop("swarm-raft-" + options.id() + "-leader"));
         closeFirst(watch::close);

@@ -1,6 +1,7 @@
 package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.time.Loop;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +61,14 @@ public final class OpenConnections implements AutoCloseable {
                 loop.execute(() -> drop(member, failure));
               }
             });
+  }
+
+  /**
+   * A member has another address. Its connection is dropped, also by a leader: Ratis would keep
+   * sending its entries to the former one, where nothing answers or refuses them. Any thread.
+   */
+  public void moved(String member) {
+    loop.execute(() -> drop(member, new IOException("it has another address")));
   }
 
   private void drop(String member, Throwable failure) {
