@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.swarm4j.Lease;
 import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
+import io.swarm4j.node.SwarmNode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -34,6 +36,17 @@ class PlainJavaTest {
   }
 
   private static void report() {}
+
+  /** As one of three members; only compiled here. */
+  static SwarmNode member(Workers workers) {
+    SwarmNode node =
+        SwarmNode.builder(Path.of("/var/lib/shop"))
+            .members(List.of("a:2377", "b:2377", "c:2377"))
+            .secret(System.getenv("CLUSTER_SECRET"))
+            .declare(workers)
+            .start();
+    return node;
+  }
 
   @Test
   void runInASwarmOfOneProcess() {

@@ -1,6 +1,7 @@
 package io.swarm4j.examples;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
@@ -86,6 +87,17 @@ final class ServerSnippets {
     stack.secrets(); // List<SecretSpec>; configs likewise
     stack.externals(); // what must exist already: external networks, secrets and configs
     stack.warnings(); // what was dropped or looks wrong, such as variables that are not set
+  }
+
+  private static final class Gateway {}
+
+  static void programs() {
+    Swarm.builder()
+        .image("shop/orders:1", Program.jar(Path.of("orders.jar")))
+        .image("shop/gateway:1", Program.main(Gateway.class))
+        .image(
+            "redis:7",
+            Program.command("redis-server", "--bind", "${address}", "--port", "${port}"));
   }
 
   static void metrics(Swarm swarm, MeterRegistry registry) {
