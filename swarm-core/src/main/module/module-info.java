@@ -30,6 +30,7 @@ module io.swarm4j.core {
       io.swarm4j.network,
       io.swarm4j.node;
   exports io.swarm4j.formation.internal to
+      io.swarm4j,
       io.swarm4j.node;
   exports io.swarm4j.model.internal to
       io.swarm4j,

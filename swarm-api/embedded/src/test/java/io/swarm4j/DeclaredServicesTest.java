@@ -125,6 +125,21 @@ class DeclaredServicesTest {
   }
 
   @Test
+  void aNodeThatIsNoManagerDefinesNoServiceButRunsWhatAManagerDeclares() {
+    sim = SimulatedSwarm.builder().seed(1).managers(1).workers(1).start();
+    swarm = sim.swarm();
+    describe("m1", NONE);
+    describe("w1", shards(2));
+    sim.pass(SETTLE);
+    assertThat(swarm.services().list()).isEmpty();
+
+    describe("m1", shards(2));
+    sim.pass(SETTLE);
+
+    assertThat(hosts("consume")).contains("w1");
+  }
+
+  @Test
   void restartsWithTheSameDeclarationChangeNothing() {
     start(1, billing());
     Service before = swarm.services().get("billing");
@@ -397,14 +412,13 @@ class DeclaredServicesTest {
     sim.cluster().join(sim.cluster().addWorker("w1", Map.of()));
     describe("w1", billing());
     sim.pass(SETTLE);
-    assertThat(hosts("billing")).containsExactly("w1");
     NodeId node = sim.cluster().node("w1");
+    assertThat(swarm.view().node(node).description().declared()).hasSize(1);
     long before = swarm.view().revision();
 
     sim.cluster().removeWorker("w1");
     sim.pass(SETTLE);
 
-    assertThat(swarm.services().list()).isEmpty();
     assertThat(swarm.history().at(before).node(node).description().declared()).isEmpty();
   }
 

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.workers;
 
+import io.swarm4j.formation.internal.Seats;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
@@ -22,11 +23,13 @@ import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,9 +38,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a service for each worker that nodes declare in their descriptions.
  *
- * <p>A node that is down keeps its say until its tasks are orphaned. When the kind of a worker or
- * its number of shards changes, its service is replaced, and the fence makes each new task wait for
- * all old ones.
+ * <p>Only managers define services: any other node could give itself every secret that way. Its
+ * declaration counts where a manager has the same. A node that is down keeps its say until its
+ * tasks are orphaned. When the kind of a worker or its number of shards changes, its service is
+ * replaced, and the fence makes each new task wait for all old ones.
  */
 public final class DeclaredServices implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);
@@ -129,8 +133,15 @@ public final class DeclaredServices implements Reconciler {
     Map<String, Candidates> declared = new TreeMap<>();
     Map<Payload, Optional<Declaration>> known = new HashMap<>();
     Instant firstExpiry = Instant.MAX;
+    Set<Payload> ofManagers = new HashSet<>();
     for (Node node : tx.nodes()) {
-      List<Payload> own = node.description().declared();
+      if (node.role() == Node.NodeRole.MANAGER || Seats.isReplaced(tx, node.id())) {
+        ofManagers.addAll(node.description().declared());
+      }
+    }
+    for (Node node : tx.nodes()) {
+      List<Payload> own =
+          node.description().declared().stream().filter(ofManagers::contains).toList();
       if (!own.isEmpty() && node.status().state() == NodeState.DOWN) {
         Instant expires = node.status().since().plus(tx.cluster().spec().orphanAfter());
         if (!expires.isAfter(tx.now())) {
