@@ -26,7 +26,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -52,8 +51,11 @@ public final class SavedNetworkState implements AutoCloseable {
 
   static final Duration PERIOD = Duration.ofMillis(250);
 
-  /** A large state is saved less often, so that this takes no more than a tenth of a thread. */
-  private static final int REST = 10;
+  /**
+   * A large state is saved less often. The pause follows its size and not the time of the last
+   * write, which is long on a busy machine, where a crash is most likely.
+   */
+  private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
 
   /** Below all that a manager can tell, even one that was restored from a backup. */
   private static final long REVISION = 1;
@@ -113,7 +115,6 @@ public final class SavedNetworkState implements AutoCloseable {
     if (closed) {
       return;
     }
-    Instant began = loop.now();
     try {
       save();
       failing = false;
@@ -123,7 +124,7 @@ public final class SavedNetworkState implements AutoCloseable {
       }
       failing = true;
     }
-    Duration rest = Duration.between(began, loop.now()).multipliedBy(REST);
+    Duration rest = REST_PER_OBJECT.multipliedBy(saved.size());
     loop.schedule(rest.compareTo(PERIOD) > 0 ? rest : PERIOD, this::look);
   }
 
