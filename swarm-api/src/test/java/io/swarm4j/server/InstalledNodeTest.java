@@ -325,7 +325,9 @@ class InstalledNodeTest {
 
     assertThat(node.inputReader(UTF_8).lines().toList())
         .satisfiesExactly(
-            line -> assertThat(line).contains("'join' excludes 'init'"), // either of them is used
+            line -> assertThat(line).contains("'join' excludes 'init'"), // one of them is used
+            line -> assertThat(line).contains("'members' excludes 'init'"),
+            line -> assertThat(line).contains("'members' excludes 'join'"),
             line -> assertThat(line).contains("unknown setting 'end'"));
     assertThat(node.waitFor()).isEqualTo(2);
   }
