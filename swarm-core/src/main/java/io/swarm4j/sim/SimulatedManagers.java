@@ -5,6 +5,7 @@ import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.Dispatcher;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -47,6 +48,7 @@ record SimulatedManagers(
       this.closed = closed;
       this.up = cluster.network().channel(machine.name, peerMachine.name);
       this.down = cluster.network().channel(peerMachine.name, machine.name);
+      NodeId node = machine.id; // a machine that loses its disk returns as another node
       this.peer =
           manager
               .dispatcher()
@@ -54,7 +56,7 @@ record SimulatedManagers(
                   message ->
                       down.send(
                           () -> {
-                            if (!hungUp && machine.isUp()) {
+                            if (!hungUp && machine.isUp() && machine.id.equals(node)) {
                               wire.accept(machine, message);
                               receiver.accept(message);
                             }
