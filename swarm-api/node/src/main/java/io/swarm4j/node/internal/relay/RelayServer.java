@@ -39,6 +39,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -139,18 +140,20 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
       call.close(Status.NOT_FOUND.withDescription(refused.getMessage()), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    Incoming incoming = new Incoming(call, headers.containsKey(RelayProtocol.PROBE));
-    ChannelFuture connecting =
+    EventLoop loop = loops.group().next();
+    Incoming incoming = new Incoming(call, loop, headers.containsKey(RelayProtocol.PROBE));
+    Bootstrap bootstrap =
         new Bootstrap()
-            .group(loops.group())
+            .group(loop)
             .channel(loops.connecting())
             .option(ChannelOption.AUTO_READ, false)
             .option(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .option(ChannelOption.TCP_NODELAY, true)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-            .handler(new Nothing())
-            .connect(target);
-    incoming.open(connecting);
+            .handler(new Nothing());
+    // On the socket's loop, so that its handler is there first: epoll reads all that a task has
+    // sent as soon as the task closes, whether or not it was asked to read.
+    loop.execute(() -> incoming.open(bootstrap.connect(target)));
     return incoming;
   }
 
@@ -188,18 +191,18 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
       implements RelayedConnection.Call {
     private final ServerCall<byte[], byte[]> call;
     private final boolean probe;
-    private @Nullable Channel socket;
+    private final EventLoop loop;
     private @Nullable RelayedConnection relayed;
     private boolean closed;
 
-    Incoming(ServerCall<byte[], byte[]> call, boolean probe) {
+    Incoming(ServerCall<byte[], byte[]> call, EventLoop loop, boolean probe) {
       this.call = call;
+      this.loop = loop;
       this.probe = probe;
     }
 
     void open(ChannelFuture connecting) {
       Channel opened = connecting.channel();
-      socket = opened;
       var unused =
           connecting.addListener(
               done -> {
@@ -220,10 +223,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
 
     /** On the socket's loop, to which all of this belongs. */
     private void onLoop(Runnable task) {
-      Channel opened = socket;
-      if (opened != null) {
-        opened.eventLoop().execute(task);
-      }
+      loop.execute(task);
     }
 
     private void close(Status status) {
