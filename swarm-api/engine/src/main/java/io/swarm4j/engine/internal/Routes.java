@@ -11,7 +11,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The routing table of the Engine API, from method and path to handler. */
+/**
+ * The routing table of the Engine API, from method and path to handler. No route can be added
+ * without its {@link Permission}.
+ */
 public final class Routes {
   private final List<Route> routes = new ArrayList<>();
   private final Function<Request, @Nullable ApiException> refusals;
@@ -33,8 +36,9 @@ public final class Routes {
   @FunctionalInterface
   public interface AsyncHandler extends Function<Call, CompletionStage<Response>> {}
 
-  /** A code, its method, and a path such as {@code /services/{id}/update}. */
-  private record Route(String method, List<String> path, AsyncHandler handler) {
+  /** A handler, its method, a path such as {@code /services/{id}/update}, and who may use it. */
+  private record Route(
+      String method, List<String> path, Permission permission, AsyncHandler handler) {
 
     @Nullable Map<String, String> match(Request request) {
       List<String> given = request.segments();
@@ -63,16 +67,18 @@ public final class Routes {
     }
   }
 
-  public Routes get(String path, Handler handler) {
-    return later("GET", path, call -> CompletableFuture.completedFuture(handler.apply(call)));
+  public Routes get(String path, Permission permission, Handler handler) {
+    return later(
+        "GET", path, permission, call -> CompletableFuture.completedFuture(handler.apply(call)));
   }
 
-  public Routes post(String path, Handler handler) {
-    return later("POST", path, call -> CompletableFuture.completedFuture(handler.apply(call)));
+  public Routes post(String path, Permission permission, Handler handler) {
+    return later(
+        "POST", path, permission, call -> CompletableFuture.completedFuture(handler.apply(call)));
   }
 
-  public Routes later(String method, String path, AsyncHandler handler) {
-    routes.add(new Route(method, List.of(path.substring(1).split("/")), handler));
+  public Routes later(String method, String path, Permission permission, AsyncHandler handler) {
+    routes.add(new Route(method, List.of(path.substring(1).split("/")), permission, handler));
     return this;
   }
 

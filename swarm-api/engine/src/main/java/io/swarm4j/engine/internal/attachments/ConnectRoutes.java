@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal.attachments;
 
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.attachments.ContainerAttachments.name;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -52,8 +53,8 @@ public final class ConnectRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/networks/{id}/connect", this::connect)
-        .later("POST", "/networks/{id}/disconnect", this::disconnect);
+        .later("POST", "/networks/{id}/connect", OPERATOR, this::connect)
+        .later("POST", "/networks/{id}/disconnect", OPERATOR, this::disconnect);
   }
 
   private CompletionStage<Response> connect(Call call) {

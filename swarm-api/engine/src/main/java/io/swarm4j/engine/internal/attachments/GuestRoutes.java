@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.attachments;
 
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.NodeSeat;
@@ -43,8 +45,8 @@ public final class GuestRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/containers/create", this::create)
-        .later("POST", "/containers/{id}/rename", this::rename);
+        .later("POST", "/containers/create", OPERATOR, this::create)
+        .later("POST", "/containers/{id}/rename", OPERATOR, this::rename);
   }
 
   /** Whether a path is that for the renaming of a container. */

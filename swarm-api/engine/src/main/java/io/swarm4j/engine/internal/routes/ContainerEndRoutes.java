@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -29,11 +32,11 @@ public final class ContainerEndRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("POST", "/containers/{id}/stop", this::stop)
-        .later("POST", "/containers/{id}/restart", this::stop)
-        .later("POST", "/containers/{id}/kill", this::kill)
-        .post("/containers/{id}/wait", this::await)
-        .later("DELETE", "/containers/{id}", this::refuseRemoval);
+        .later("POST", "/containers/{id}/stop", DEPLOY, this::stop)
+        .later("POST", "/containers/{id}/restart", DEPLOY, this::stop)
+        .later("POST", "/containers/{id}/kill", DEPLOY, this::kill)
+        .post("/containers/{id}/wait", READ, this::await)
+        .later("DELETE", "/containers/{id}", DEPLOY, this::refuseRemoval);
   }
 
   /** What has ended is replaced by its swarm, so that a restart is no more than that. */

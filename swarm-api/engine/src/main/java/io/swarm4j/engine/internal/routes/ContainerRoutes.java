@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
@@ -68,8 +70,8 @@ public final class ContainerRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/containers/json", this::list)
-        .later("GET", "/containers/{id}/json", this::inspect);
+        .later("GET", "/containers/json", READ, this::list)
+        .later("GET", "/containers/{id}/json", READ, this::inspect);
   }
 
   private CompletionStage<Response> list(Call call) {

@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
@@ -47,7 +49,7 @@ public final class EventRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.get("/events", this::events);
+    routes.get("/events", READ, this::events);
   }
 
   private Response events(Call call) {

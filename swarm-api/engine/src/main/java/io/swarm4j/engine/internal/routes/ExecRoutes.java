@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.ADMINISTER;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
@@ -34,12 +36,12 @@ public final class ExecRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .post("/containers/{id}/exec", this::create)
-        .post("/exec/{id}/start", this::start)
-        .post("/exec/{id}/resize", this::resize)
-        .get("/exec/{id}/json", this::inspect)
-        .post("/containers/{id}/attach", this::attach)
-        .post("/containers/{id}/resize", this::resizeTask);
+        .post("/containers/{id}/exec", ADMINISTER, this::create)
+        .post("/exec/{id}/start", ADMINISTER, this::start)
+        .post("/exec/{id}/resize", ADMINISTER, this::resize)
+        .get("/exec/{id}/json", ADMINISTER, this::inspect)
+        .post("/containers/{id}/attach", ADMINISTER, this::attach)
+        .post("/containers/{id}/resize", ADMINISTER, this::resizeTask);
   }
 
   private Response create(Call call) {

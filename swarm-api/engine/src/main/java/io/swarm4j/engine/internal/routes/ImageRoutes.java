@@ -1,5 +1,9 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -32,13 +36,14 @@ public final class ImageRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/images/json", this::list)
-        .get("/images/{name...}/json", this::inspect)
-        .later("GET", "/distribution/{name...}/json", new DistributionRoute(access)::answer)
-        .later("GET", "/system/df", this::diskUse)
-        .post("/containers/prune", call -> nothingPruned("ContainersDeleted"))
-        .post("/images/prune", call -> nothingPruned("ImagesDeleted"))
-        .post("/build/prune", call -> nothingPruned("CachesDeleted"));
+        .get("/images/json", READ, this::list)
+        .get("/images/{name...}/json", READ, this::inspect)
+        .later(
+            "GET", "/distribution/{name...}/json", OPERATOR, new DistributionRoute(access)::answer)
+        .later("GET", "/system/df", READ, this::diskUse)
+        .post("/containers/prune", DEPLOY, call -> nothingPruned("ContainersDeleted"))
+        .post("/images/prune", DEPLOY, call -> nothingPruned("ImagesDeleted"))
+        .post("/build/prune", DEPLOY, call -> nothingPruned("CachesDeleted"));
   }
 
   private Response list(Call call) {

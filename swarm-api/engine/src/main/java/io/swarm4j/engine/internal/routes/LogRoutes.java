@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
@@ -31,9 +33,9 @@ public final class LogRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/services/{id}/logs", this::ofService)
-        .get("/tasks/{id}/logs", this::ofTask)
-        .get("/containers/{id}/logs", this::ofContainer);
+        .get("/services/{id}/logs", READ, this::ofService)
+        .get("/tasks/{id}/logs", READ, this::ofTask)
+        .get("/containers/{id}/logs", READ, this::ofContainer);
   }
 
   private Response ofService(Call call) {

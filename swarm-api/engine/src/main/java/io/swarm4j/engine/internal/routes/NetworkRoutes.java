@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
@@ -47,13 +50,13 @@ public final class NetworkRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/networks", this::list)
-        .later("POST", "/networks/create", this::create)
-        .later("POST", "/networks/prune", this::prune)
-        .get("/networks/{id}", this::inspect)
-        .later("DELETE", "/networks/{id}", this::remove);
+        .later("GET", "/networks", READ, this::list)
+        .later("POST", "/networks/create", DEPLOY, this::create)
+        .later("POST", "/networks/prune", DEPLOY, this::prune)
+        .get("/networks/{id}", READ, this::inspect)
+        .later("DELETE", "/networks/{id}", DEPLOY, this::remove);
     if (access.engine() == null) {
-      routes.post("/networks/{id}/disconnect", this::disconnect);
+      routes.post("/networks/{id}/disconnect", DEPLOY, this::disconnect);
     }
   }
 

@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -30,10 +33,10 @@ public final class NodeRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/nodes", this::list)
-        .get("/nodes/{id}", this::inspect)
-        .later("POST", "/nodes/{id}/update", this::update)
-        .later("DELETE", "/nodes/{id}", this::remove);
+        .get("/nodes", READ, this::list)
+        .get("/nodes/{id}", OPERATOR, this::inspect)
+        .later("POST", "/nodes/{id}/update", OPERATOR, this::update)
+        .later("DELETE", "/nodes/{id}", OPERATOR, this::remove);
   }
 
   private Response list(Call call) {

@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
+import static io.swarm4j.engine.internal.Permission.READ;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.Diagnosis;
@@ -33,14 +35,15 @@ public final class OperatorRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/swarm4j/doctor", call -> examine(false))
-        .later("POST", "/swarm4j/doctor", call -> examine(true))
-        .get("/swarm4j/explain", call -> text(Accounts.ofAll(access.swarm())))
+        .later("GET", "/swarm4j/doctor", OPERATOR, call -> examine(false))
+        .later("POST", "/swarm4j/doctor", OPERATOR, call -> examine(true))
+        .get("/swarm4j/explain", READ, call -> text(Accounts.ofAll(access.swarm())))
         .get(
             "/swarm4j/explain/{name}",
+            READ,
             call -> text(Accounts.of(access.swarm(), call.variable("name"))))
-        .post("/swarm4j/backup", this::backup)
-        .post("/swarm4j/finish-upgrade", this::finishUpgrade);
+        .post("/swarm4j/backup", OPERATOR, this::backup)
+        .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
 
   private static Response text(String text) {

@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -31,16 +34,16 @@ public final class PayloadRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/secrets", this::listSecrets)
-        .later("POST", "/secrets/create", this::createSecret)
-        .get("/secrets/{id}", this::inspectSecret)
-        .later("POST", "/secrets/{id}/update", this::updateSecret)
-        .later("DELETE", "/secrets/{id}", this::removeSecret)
-        .get("/configs", this::listConfigs)
-        .later("POST", "/configs/create", this::createConfig)
-        .get("/configs/{id}", this::inspectConfig)
-        .later("POST", "/configs/{id}/update", this::updateConfig)
-        .later("DELETE", "/configs/{id}", this::removeConfig);
+        .get("/secrets", READ, this::listSecrets)
+        .later("POST", "/secrets/create", DEPLOY, this::createSecret)
+        .get("/secrets/{id}", READ, this::inspectSecret)
+        .later("POST", "/secrets/{id}/update", DEPLOY, this::updateSecret)
+        .later("DELETE", "/secrets/{id}", DEPLOY, this::removeSecret)
+        .get("/configs", READ, this::listConfigs)
+        .later("POST", "/configs/create", DEPLOY, this::createConfig)
+        .get("/configs/{id}", READ, this::inspectConfig)
+        .later("POST", "/configs/{id}/update", DEPLOY, this::updateConfig)
+        .later("DELETE", "/configs/{id}", DEPLOY, this::removeConfig);
   }
 
   private Response listSecrets(Call call) {

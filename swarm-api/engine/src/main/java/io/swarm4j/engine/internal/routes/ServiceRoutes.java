@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
@@ -39,11 +42,11 @@ public final class ServiceRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/services", this::list)
-        .later("POST", "/services/create", this::create)
-        .get("/services/{id}", this::inspect)
-        .later("POST", "/services/{id}/update", this::update)
-        .later("DELETE", "/services/{id}", this::remove);
+        .get("/services", READ, this::list)
+        .later("POST", "/services/create", DEPLOY, this::create)
+        .get("/services/{id}", READ, this::inspect)
+        .later("POST", "/services/{id}/update", DEPLOY, this::update)
+        .later("DELETE", "/services/{id}", DEPLOY, this::remove);
   }
 
   private Response list(Call call) {

@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.OPERATOR;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
@@ -45,13 +47,13 @@ public final class SwarmRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/swarm", this::inspect)
-        .post("/swarm/update", this::update)
-        .post("/swarm/init", this::init)
-        .post("/swarm/join", this::join)
-        .post("/swarm/leave", this::leave)
-        .get("/swarm/unlockkey", this::unlockKey)
-        .post("/swarm/unlock", this::unlock);
+        .get("/swarm", OPERATOR, this::inspect)
+        .post("/swarm/update", OPERATOR, this::update)
+        .post("/swarm/init", OPERATOR, this::init)
+        .post("/swarm/join", OPERATOR, this::join)
+        .post("/swarm/leave", OPERATOR, this::leave)
+        .get("/swarm/unlockkey", OPERATOR, this::unlockKey)
+        .post("/swarm/unlock", OPERATOR, this::unlock);
   }
 
   private Response inspect(Call call) {

@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
@@ -40,12 +42,12 @@ public final class SystemRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .get("/_ping", this::ping)
-        .later("HEAD", "/_ping", call -> CompletableFuture.completedFuture(ping(call)))
-        .later("GET", "/version", this::version)
-        .later("GET", "/info", this::info)
-        .get("/plugins", call -> Answers.json(Json.array())) // which are an engine's
-        .post("/auth", call -> Answers.json(Json.object().put("Status", "Login Succeeded")));
+        .get("/_ping", READ, this::ping)
+        .later("HEAD", "/_ping", READ, call -> CompletableFuture.completedFuture(ping(call)))
+        .later("GET", "/version", READ, this::version)
+        .later("GET", "/info", READ, this::info)
+        .get("/plugins", READ, call -> Answers.json(Json.array())) // which are an engine's
+        .post("/auth", READ, call -> Answers.json(Json.object().put("Status", "Login Succeeded")));
   }
 
   private Response ping(Call call) {

@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -33,7 +35,7 @@ public final class TaskRoutes {
   }
 
   public void addTo(Routes routes) {
-    routes.get("/tasks", this::list).get("/tasks/{id}", this::inspect);
+    routes.get("/tasks", READ, this::list).get("/tasks/{id}", READ, this::inspect);
   }
 
   private Response list(Call call) {

@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.READ;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -33,7 +34,7 @@ public final class TopRoute {
   }
 
   public void addTo(Routes routes) {
-    routes.later("GET", "/containers/{id}/top", this::top);
+    routes.later("GET", "/containers/{id}/top", READ, this::top);
   }
 
   private CompletionStage<Response> top(Call call) {

@@ -1,5 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Permission.ADMINISTER;
+import static io.swarm4j.engine.internal.Permission.READ;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.agent.Volumes;
@@ -40,10 +43,10 @@ public final class VolumeRoutes {
 
   public void addTo(Routes routes) {
     routes
-        .later("GET", "/volumes", this::list)
-        .later("GET", "/volumes/{id}", this::inspect)
-        .later("DELETE", "/volumes/{id}", this::remove)
-        .later("POST", "/volumes/prune", this::prune);
+        .later("GET", "/volumes", READ, this::list)
+        .later("GET", "/volumes/{id}", READ, this::inspect)
+        .later("DELETE", "/volumes/{id}", ADMINISTER, this::remove)
+        .later("POST", "/volumes/prune", ADMINISTER, this::prune);
   }
 
   private Volumes volumes() {
