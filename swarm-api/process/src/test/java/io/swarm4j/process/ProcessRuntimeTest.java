@@ -8,6 +8,7 @@ import io.swarm4j.agent.Container;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.InputPipe;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.TaskContext.TaskFile;
@@ -434,7 +435,19 @@ class ProcessRuntimeTest {
   @Feature("L07")
   void execHasATerminalThatEchoesAndKnowsItsSize() throws Exception {
     Container container = ready(SLEEP);
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    InputPipe typed = new InputPipe(credit -> {});
+    ByteArrayOutputStream out =
+        new ByteArrayOutputStream() {
+          /** Types at the prompt: the echo of earlier input could split any line. */
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            super.write(bytes, offset, length);
+            if (toString(StandardCharsets.UTF_8).endsWith("failure\r\n")) {
+              typed.feed("it\n".getBytes(StandardCharsets.UTF_8));
+              typed.end();
+            }
+          }
+        };
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     String script =
         "test -t 0 && test -t 1 && echo on a terminal; stty size; echo failure >&2; read word;"
@@ -449,7 +462,6 @@ class ProcessRuntimeTest {
             .size(new TerminalSize(100, 30))
             .build();
 
-    InputStream typed = new ByteArrayInputStream("it\n".getBytes(StandardCharsets.UTF_8));
     Interaction session = container.exec(spec, new ExecStreams(typed, out, err));
     session.resize(new TerminalSize(120, 40)); // most likely before the terminal is there
 
