@@ -81,6 +81,9 @@ final class SimulatedMembers {
     if (named(name).machine.closing) {
       named(name).kill(false); // it takes too long
     }
+    if (!named(name).isUp()) {
+      workers.disturbed(); // it may have been away for less than the time between two looks
+    }
     named(name).start();
   }
 
