@@ -581,9 +581,13 @@ public final class Dispatcher implements Reconciler {
 
   /**
    * Whether the stop of a task must not go out yet; it does as soon as the task's endpoint is
-   * withdrawn.
+   * withdrawn. A task that is not running yet has no endpoint, and without its stop its node might
+   * start it beside the task that has the slot.
    */
   private boolean mustHold(Task task, long revision) {
+    if (task.state() != TaskState.RUNNING) {
+      return false;
+    }
     if (withdrawing.contains(task.id())) {
       return true;
     }

@@ -14,7 +14,7 @@ public interface EndpointGate {
   /**
    * Asks whether a task may be stopped.
    *
-   * @param task a task that shall end, as of {@code revision}
+   * @param task a running task that shall end, as of {@code revision}
    * @param revision from which on the task's endpoint is no longer part of the state
    * @return completes, on any thread, when its endpoint is withdrawn everywhere or the time for
    *     that is over; never fails

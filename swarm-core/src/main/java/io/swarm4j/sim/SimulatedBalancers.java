@@ -158,7 +158,7 @@ final class SimulatedBalancers {
   /** The gate of every manager's dispatcher. */
   EndpointGate gate() {
     return (task, revision) -> {
-      if (task.state() != TaskState.RUNNING || isWithdrawn(revision)) {
+      if (isWithdrawn(revision)) {
         return CompletableFuture.completedFuture(null);
       }
       Withdrawal withdrawal = new Withdrawal(task.id(), revision, new CompletableFuture<>());

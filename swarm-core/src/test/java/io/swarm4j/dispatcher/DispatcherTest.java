@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DispatcherTest {
   private final TestDispatcher swarm = new TestDispatcher();
@@ -189,6 +191,28 @@ class DispatcherTest {
     assertThat(again.desired(task)).isEqualTo(TaskState.RUNNING);
     gate.open();
     gated.time.settle();
+    assertThat(again.desired(task)).isEqualTo(TaskState.SHUTDOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ASSIGNED, READY",
+    "ASSIGNED, RUNNING",
+    "PREPARING, READY",
+    "READY, READY",
+    "READY, RUNNING",
+    "READY, COMPLETE",
+    "STARTING, RUNNING"
+  })
+  void aTaskThatHasNotRunIsNeverToldToRunWhileItShallEnd(TaskState state, TaskState desired) {
+    TestDispatcher gated = new TestDispatcher(new HeldGate(), loop -> loop);
+    FakeNode node = gated.join();
+    Task task = gated.write(tx -> tx.put(gated.newTask(node.id, state).withDesiredState(desired)));
+
+    gated.desire(task, TaskState.SHUTDOWN);
+    FakeNode again = gated.connect(node.id).register();
+
+    assertThat(node.desired(task)).isEqualTo(TaskState.SHUTDOWN);
     assertThat(again.desired(task)).isEqualTo(TaskState.SHUTDOWN);
   }
 
