@@ -6,46 +6,17 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.engine.http.HttpLimits;
 import io.swarm4j.engine.http.HttpServer;
 import io.swarm4j.engine.http.Listen;
-import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.SocketFile;
-import io.swarm4j.engine.internal.Access;
-import io.swarm4j.engine.internal.ApiException;
-import io.swarm4j.engine.internal.ApiVersion;
-import io.swarm4j.engine.internal.ContainerIndex;
+import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.OriginGuard;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.Product;
-import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.internal.UnfitLibrary;
-import io.swarm4j.engine.internal.attachments.ConnectRoutes;
-import io.swarm4j.engine.internal.attachments.ContainerAttachments;
-import io.swarm4j.engine.internal.attachments.GuestRoutes;
-import io.swarm4j.engine.internal.attachments.GuestSweep;
-import io.swarm4j.engine.internal.proxy.EngineOutlet;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
-import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
-import io.swarm4j.engine.internal.routes.ContainerRoutes;
-import io.swarm4j.engine.internal.routes.EngineOnly;
-import io.swarm4j.engine.internal.routes.EventHub;
-import io.swarm4j.engine.internal.routes.EventRoutes;
-import io.swarm4j.engine.internal.routes.ExecRoutes;
-import io.swarm4j.engine.internal.routes.ExecSessions;
-import io.swarm4j.engine.internal.routes.ImageRoutes;
-import io.swarm4j.engine.internal.routes.LogRoutes;
 import io.swarm4j.engine.internal.routes.MonitorRoutes;
-import io.swarm4j.engine.internal.routes.NetworkRoutes;
-import io.swarm4j.engine.internal.routes.NodeRoutes;
-import io.swarm4j.engine.internal.routes.OperatorRoutes;
-import io.swarm4j.engine.internal.routes.PayloadRoutes;
-import io.swarm4j.engine.internal.routes.ServiceRoutes;
-import io.swarm4j.engine.internal.routes.SwarmRoutes;
-import io.swarm4j.engine.internal.routes.SystemRoutes;
-import io.swarm4j.engine.internal.routes.TaskRoutes;
-import io.swarm4j.engine.internal.routes.TopRoute;
-import io.swarm4j.engine.internal.routes.VolumeRoutes;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
@@ -75,74 +46,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EngineApi implements AutoCloseable {
   private final HttpServer server;
-  private final Access access;
-  private final PerSwarm<ContainerIndex> containers;
-  private final PerSwarm<EventHub> events;
   private final PerSwarm<Dashboard> dashboard;
-  private final PerSwarm<GuestSweep> guests;
+  private final @Nullable LocalEngine engine;
+  private final Endpoint endpoint;
+  private final OriginGuard originGuard;
   private final MonitorRoutes monitor;
 
   private EngineApi(Builder builder) {
     String name = "engine-" + builder.seat.hostname();
     Time time = builder.seat.time();
-    LocalEngine engine =
-        builder.engine == null ? null : new LocalEngine(name, time, builder.engine);
-    containers = new PerSwarm<>(builder.seat, true, ContainerIndex::new);
-    access = new Access(builder.seat, builder.strict, engine, containers);
-    events = new PerSwarm<>(builder.seat, EventHub::new);
+    engine = builder.engine == null ? null : new LocalEngine(name, time, builder.engine);
+    endpoint = new Endpoint(builder.seat, builder.strict, engine);
     dashboard = new PerSwarm<>(builder.seat, Dashboard::new);
-    guests =
-        new PerSwarm<>(builder.seat, true, swarm -> new GuestSweep(swarm, builder.seat::detach));
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
-    ExecSessions sessions = new ExecSessions(time.newChance());
-    Routes routes = routes(sessions);
-    OriginGuard originGuard = new OriginGuard(Set.copyOf(builder.names));
+    originGuard = new OriginGuard(Set.copyOf(builder.names));
     try {
-      events.prepare();
-      if (engine != null) {
-        guests.prepare();
-      }
+      endpoint.prepare();
       server =
           HttpServer.start(
               name,
               time,
               builder.listens,
               builder.limits,
-              request -> answer(request, routes, originGuard),
-              engine == null
-                  ? Outlet.NONE
-                  : new EngineOutlet(access, engine, originGuard, sessions));
+              this::answer,
+              endpoint.outlet(originGuard));
     } catch (RuntimeException | LinkageError failed) {
       closeSources();
       throw failed;
     }
-  }
-
-  private Routes routes(ExecSessions sessions) {
-    Routes routes = new Routes(request -> EngineOnly.refusal(request, access.engine() != null));
-    new SystemRoutes(access).addTo(routes);
-    new SwarmRoutes(access).addTo(routes);
-    new ServiceRoutes(access).addTo(routes);
-    new TaskRoutes(access).addTo(routes);
-    new NodeRoutes(access).addTo(routes);
-    new NetworkRoutes(access).addTo(routes);
-    new PayloadRoutes(access).addTo(routes);
-    new EventRoutes(access, events).addTo(routes);
-    new LogRoutes(access).addTo(routes);
-    new ContainerRoutes(access).addTo(routes);
-    new ContainerEndRoutes(access).addTo(routes);
-    new TopRoute(access).addTo(routes);
-    new ExecRoutes(access, sessions).addTo(routes);
-    VolumeRoutes volumes = new VolumeRoutes(access);
-    volumes.addTo(routes);
-    new ImageRoutes(access, volumes).addTo(routes);
-    new OperatorRoutes(access).addTo(routes);
-    if (access.engine() != null) {
-      ContainerAttachments attachments = new ContainerAttachments(access, guests);
-      new GuestRoutes(access, access.engine(), attachments).addTo(routes);
-      new ConnectRoutes(access, access.engine(), attachments).addTo(routes);
-    }
-    return routes;
   }
 
   /** The API of a node of an embedded swarm. */
@@ -155,8 +86,7 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(seat);
   }
 
-  private CompletionStage<Response> answer(
-      Request request, Routes routes, OriginGuard originGuard) {
+  private CompletionStage<Response> answer(Request request) {
     CompletionStage<Response> answer;
     try {
       originGuard.check(request);
@@ -171,33 +101,13 @@ public final class EngineApi implements AutoCloseable {
       answer =
           isPage
               ? dashboard.get().answerAsync(request.withoutFirstSegment())
-              : route(request, routes);
+              : endpoint.answer(request);
     } catch (SwarmException refused) {
       answer = CompletableFuture.failedFuture(refused);
     } catch (RuntimeException fault) {
       answer = CompletableFuture.failedFuture(fault);
     }
     return answer.exceptionally(Errors::response).thenApply(this::withHeaders);
-  }
-
-  private CompletionStage<Response> route(Request request, Routes routes) {
-    events.prepare(); // so that what this request changes can be asked for later
-    ApiVersion version = ApiVersion.of(request);
-    if (version == null) {
-      return access.newest().thenCompose(newest -> routes.answer(request, newest));
-    }
-    Request plain = request.withoutFirstSegment();
-    if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version
-      return access
-          .newest()
-          .thenCompose(
-              newest -> {
-                checkSpoken(version, newest);
-                return routes.answer(plain, version);
-              });
-    }
-    checkSpoken(version, ApiVersion.NEWEST);
-    return routes.answer(plain, version);
   }
 
   /**
@@ -210,25 +120,9 @@ public final class EngineApi implements AutoCloseable {
     SocketFile.check(socket);
   }
 
-  private static void checkSpoken(ApiVersion version, ApiVersion newest) {
-    if (version.compareTo(ApiVersion.OLDEST) < 0) {
-      throw new ApiException(
-          400,
-          "client version "
-              + version
-              + " is too old. Minimum supported API version is "
-              + ApiVersion.OLDEST
-              + ", please upgrade your client to a newer version");
-    } else if (version.compareTo(newest) > 0) {
-      throw new ApiException(
-          400,
-          "client version " + version + " is too new. Maximum supported API version is " + newest);
-    }
-  }
-
   private Response withHeaders(Response response) {
     return response
-        .withHeader("Api-Version", access.newestHeard().toString())
+        .withHeader("Api-Version", endpoint.newestHeard().toString())
         .withHeader("Docker-Experimental", "false")
         .withHeader("Ostype", "linux")
         .withHeader("Server", Product.NAME + "/" + Product.VERSION + " (linux)");
@@ -256,11 +150,9 @@ public final class EngineApi implements AutoCloseable {
 
   private void closeSources() {
     dashboard.close();
-    guests.close();
-    events.close();
-    containers.close();
-    if (access.engine() != null) {
-      access.engine().close();
+    endpoint.close();
+    if (engine != null) {
+      engine.close();
     }
   }
 

@@ -1,0 +1,150 @@
+package io.swarm4j.engine.internal;
+
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Outlet;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.attachments.ConnectRoutes;
+import io.swarm4j.engine.internal.attachments.ContainerAttachments;
+import io.swarm4j.engine.internal.attachments.GuestRoutes;
+import io.swarm4j.engine.internal.attachments.GuestSweep;
+import io.swarm4j.engine.internal.proxy.EngineOutlet;
+import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
+import io.swarm4j.engine.internal.routes.ContainerRoutes;
+import io.swarm4j.engine.internal.routes.EngineOnly;
+import io.swarm4j.engine.internal.routes.EventHub;
+import io.swarm4j.engine.internal.routes.EventRoutes;
+import io.swarm4j.engine.internal.routes.ExecRoutes;
+import io.swarm4j.engine.internal.routes.ExecSessions;
+import io.swarm4j.engine.internal.routes.ImageRoutes;
+import io.swarm4j.engine.internal.routes.LogRoutes;
+import io.swarm4j.engine.internal.routes.NetworkRoutes;
+import io.swarm4j.engine.internal.routes.NodeRoutes;
+import io.swarm4j.engine.internal.routes.OperatorRoutes;
+import io.swarm4j.engine.internal.routes.PayloadRoutes;
+import io.swarm4j.engine.internal.routes.ServiceRoutes;
+import io.swarm4j.engine.internal.routes.SwarmRoutes;
+import io.swarm4j.engine.internal.routes.SystemRoutes;
+import io.swarm4j.engine.internal.routes.TaskRoutes;
+import io.swarm4j.engine.internal.routes.TopRoute;
+import io.swarm4j.engine.internal.routes.VolumeRoutes;
+import io.swarm4j.store.Actor;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The routes of the Engine API on one seat, with everything that they keep between requests. Two
+ * endpoints share nothing. Thread-safe.
+ */
+public final class Endpoint implements AutoCloseable {
+  private final Access access;
+  private final PerSwarm<EventHub> events;
+  private final PerSwarm<GuestSweep> guests;
+  private final ExecSessions sessions;
+  private final Routes routes;
+
+  /**
+   * Watches nothing yet.
+   *
+   * @param engine the node's container engine, which it does not close; null for none
+   */
+  public Endpoint(NodeSeat seat, boolean strict, @Nullable LocalEngine engine) {
+    access = new Access(seat, strict, engine, new PerSwarm<>(seat, true, ContainerIndex::new));
+    events = new PerSwarm<>(seat, EventHub::new);
+    guests = new PerSwarm<>(seat, true, swarm -> new GuestSweep(swarm, seat::detach));
+    sessions = new ExecSessions(seat.time().newChance());
+    routes = newRoutes();
+  }
+
+  private Routes newRoutes() {
+    Routes routes = new Routes(request -> EngineOnly.refusal(request, access.engine() != null));
+    new SystemRoutes(access).addTo(routes);
+    new SwarmRoutes(access).addTo(routes);
+    new ServiceRoutes(access).addTo(routes);
+    new TaskRoutes(access).addTo(routes);
+    new NodeRoutes(access).addTo(routes);
+    new NetworkRoutes(access).addTo(routes);
+    new PayloadRoutes(access).addTo(routes);
+    new EventRoutes(access, events).addTo(routes);
+    new LogRoutes(access).addTo(routes);
+    new ContainerRoutes(access).addTo(routes);
+    new ContainerEndRoutes(access).addTo(routes);
+    new TopRoute(access).addTo(routes);
+    new ExecRoutes(access, sessions).addTo(routes);
+    VolumeRoutes volumes = new VolumeRoutes(access);
+    volumes.addTo(routes);
+    new ImageRoutes(access, volumes).addTo(routes);
+    new OperatorRoutes(access).addTo(routes);
+    if (access.engine() != null) {
+      ContainerAttachments attachments = new ContainerAttachments(access, guests);
+      new GuestRoutes(access, access.engine(), attachments).addTo(routes);
+      new ConnectRoutes(access, access.engine(), attachments).addTo(routes);
+    }
+    return routes;
+  }
+
+  /** Begins to follow the swarm, if the node is in one. */
+  public void prepare() {
+    events.prepare();
+    if (access.engine() != null) {
+      guests.prepare();
+    }
+  }
+
+  /** Decides which requests go to the node's engine. */
+  public Outlet outlet(OriginGuard originGuard) {
+    LocalEngine engine = access.engine();
+    return engine == null ? Outlet.NONE : new EngineOutlet(access, engine, originGuard, sessions);
+  }
+
+  /** The newest version of the Engine API that all who answer are known to speak. */
+  public ApiVersion newestHeard() {
+    return access.newestHeard();
+  }
+
+  /** Answers a request, whose path may begin with a version. */
+  public CompletionStage<Response> answer(Request request) {
+    events.prepare(); // so that what this request changes can be asked for later
+    ApiVersion version = ApiVersion.of(request);
+    if (version == null) {
+      return access.newest().thenCompose(Actor.keep(newest -> routes.answer(request, newest)));
+    }
+    Request plain = request.withoutFirstSegment();
+    if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version
+      return access
+          .newest()
+          .thenCompose(
+              newest -> {
+                checkSpoken(version, newest);
+                return routes.answer(plain, version);
+              });
+    }
+    checkSpoken(version, ApiVersion.NEWEST);
+    return routes.answer(plain, version);
+  }
+
+  private static void checkSpoken(ApiVersion version, ApiVersion newest) {
+    if (version.compareTo(ApiVersion.OLDEST) < 0) {
+      throw new ApiException(
+          400,
+          "client version "
+              + version
+              + " is too old. Minimum supported API version is "
+              + ApiVersion.OLDEST
+              + ", please upgrade your client to a newer version");
+    } else if (version.compareTo(newest) > 0) {
+      throw new ApiException(
+          400,
+          "client version " + version + " is too new. Maximum supported API version is " + newest);
+    }
+  }
+
+  @Override
+  public void close() {
+    guests.close();
+    events.close();
+    access.containers().close();
+  }
+}
