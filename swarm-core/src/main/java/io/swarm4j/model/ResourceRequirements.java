@@ -8,9 +8,20 @@ import org.jspecify.annotations.Nullable;
  * @param limits limits that the runtime enforces; null or a zero component for none
  * @param reservations resources that the scheduler reserves on the node; null for none
  * @param pidsLimit maximum number of processes; 0 for no limit
+ * @param swapBytes swap space in addition to the memory limit, which it requires; {@link
+ *     #UNLIMITED_SWAP} for no limit, null for the runtime's default
+ * @param memorySwappiness how readily the kernel swaps the task's pages out, from 0 to 100; null
+ *     for the host's setting
  */
 public record ResourceRequirements(
-    @Nullable Resources limits, @Nullable Resources reservations, long pidsLimit) {
+    @Nullable Resources limits,
+    @Nullable Resources reservations,
+    long pidsLimit,
+    @SinceLevel(3) @Nullable Long swapBytes,
+    @SinceLevel(3) @Nullable Integer memorySwappiness) {
+
+  /** The value of {@link #swapBytes} for as much swap space as the host has. */
+  public static final long UNLIMITED_SWAP = -1;
 
   /** No limits and no reservations. */
   public static final ResourceRequirements NONE = new ResourceRequirements(null, null, 0);
@@ -23,7 +34,44 @@ public record ResourceRequirements(
     check.that(pidsLimit >= 0, "pidsLimit", pidsLimit, "0 or more");
     minimum(check, limits, "limits");
     minimum(check, reservations, "reservations");
+    if (swapBytes != null) {
+      long memory = limits == null ? 0 : limits.memoryBytes();
+      check.that(memory > 0, "swapBytes", swapBytes, "none, unless there is a memory limit");
+      check.that(
+          swapBytes >= UNLIMITED_SWAP && swapBytes <= Long.MAX_VALUE - memory,
+          "swapBytes",
+          swapBytes,
+          "0 or more bytes, or -1 for no limit");
+    }
+    check.that(
+        memorySwappiness == null || (memorySwappiness >= 0 && memorySwappiness <= 100),
+        "memorySwappiness",
+        memorySwappiness,
+        "0 to 100");
     check.orThrow();
+  }
+
+  /** Requirements that leave swapping to the runtime's defaults. */
+  public ResourceRequirements(
+      @Nullable Resources limits, @Nullable Resources reservations, long pidsLimit) {
+    this(limits, reservations, pidsLimit, null, null);
+  }
+
+  /** The same requirements with other settings for swapping. */
+  public ResourceRequirements withSwap(
+      @Nullable Long swapBytes, @Nullable Integer memorySwappiness) {
+    return new ResourceRequirements(limits, reservations, pidsLimit, swapBytes, memorySwappiness);
+  }
+
+  /**
+   * The limit of memory and swap space together, as Docker Engines and control groups of version 1
+   * take it: {@link #UNLIMITED_SWAP} for no limit, and 0 if {@link #swapBytes} is not set.
+   */
+  public long memoryAndSwapBytes() {
+    if (swapBytes == null || limits == null) {
+      return 0;
+    }
+    return swapBytes == UNLIMITED_SWAP ? UNLIMITED_SWAP : limits.memoryBytes() + swapBytes;
   }
 
   private static void minimum(Check check, @Nullable Resources resources, String component) {

@@ -171,6 +171,12 @@ record ContainerPlan(
     if (limits.memoryBytes() > 0) {
       config.withMemory(limits.memoryBytes());
     }
+    if (wanted.swapBytes() != null) {
+      config.withMemorySwap(wanted.memoryAndSwapBytes());
+    }
+    if (wanted.memorySwappiness() != null) {
+      config.withMemorySwappiness(wanted.memorySwappiness().longValue());
+    }
     if (wanted.reserved().memoryBytes() > 0) {
       config.withMemoryReservation(wanted.reserved().memoryBytes());
     }

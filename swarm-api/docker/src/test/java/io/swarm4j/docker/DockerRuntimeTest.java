@@ -229,6 +229,16 @@ class DockerRuntimeTest {
         .isEqualTo("500000000 33554432 8388608 50");
   }
 
+  @Test
+  void swapSettingsReachTheEngine() throws Exception {
+    var limited = new ResourceRequirements(Resources.of(0, 32L << 20), null, 0);
+    Container container = started(TestTask.of(sleeper()).resources(limited.withSwap(1L << 20, 7)));
+
+    // An engine drops what its kernel does not have: swap accounting, or swappiness in cgroup v2.
+    assertThat(inspect(container, "{{.HostConfig.MemorySwap}}")).isIn("34603008", "-1");
+    assertThat(inspect(container, "{{json .HostConfig.MemorySwappiness}}")).isIn("7", "null");
+  }
+
   /** An engine watches the memory from soon after the start on, and until the end. */
   @Test
   void tooMuchMemoryIsToldApartFromOtherEnds() throws Exception {

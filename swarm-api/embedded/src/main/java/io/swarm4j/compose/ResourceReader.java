@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code deploy.resources} of a service. */
+/** Reads {@code deploy.resources} of a service, and its keys for swapping. */
 final class ResourceReader {
   static final Vocabulary LIMITS = Vocabulary.of("cpus", "memory", "pids");
   static final Vocabulary RESERVATIONS =
@@ -23,7 +23,30 @@ final class ResourceReader {
 
   private ResourceReader() {}
 
-  static ResourceRequirements read(ComposeFields deploy) {
+  static ResourceRequirements read(ComposeFields service, ComposeFields deploy) {
+    ResourceRequirements plain = read(deploy);
+    long memory = plain.limits() == null ? 0 : plain.limits().memoryBytes();
+    return plain.withSwap(
+        service.map("memswap_limit", value -> value.parse(text -> swapBytes(text, memory))),
+        service.map("mem_swappiness", value -> value.within(0, 100)));
+  }
+
+  /** In a compose file the limit counts memory and swap space together, and 0 means none is set. */
+  private static @Nullable Long swapBytes(String text, long memory) {
+    long total = text.equals("-1") ? ResourceRequirements.UNLIMITED_SWAP : Quantities.bytes(text);
+    if (total == 0) {
+      return null;
+    } else if (memory == 0) {
+      throw new IllegalArgumentException(
+          "needs a memory limit: set deploy.resources.limits.memory");
+    } else if (total > 0 && total < memory) {
+      throw new IllegalArgumentException(
+          "is below the memory limit, which it includes: write at least that, or -1");
+    }
+    return total < 0 ? total : total - memory;
+  }
+
+  private static ResourceRequirements read(ComposeFields deploy) {
     if (!deploy.has("resources")) {
       return ResourceRequirements.NONE;
     }

@@ -35,6 +35,8 @@ final class ServiceKeys {
                 "group_add",
                 "hostname",
                 "read_only",
+                "memswap_limit",
+                "mem_swappiness",
                 "tty",
                 "stdin_open",
                 "init",
@@ -117,7 +119,6 @@ final class ServiceKeys {
         .refuse(
             "mem_reservation",
             "mem_reservation is not used in swarm mode: use deploy.resources.reservations.memory")
-        .refuse("memswap_limit", "memswap_limit is not used in swarm mode: remove the key")
         .refuse("cpu_shares", "cpu_shares is not used in swarm mode: use deploy.resources")
         .refuse("cpu_quota", "cpu_quota is not used in swarm mode: use deploy.resources")
         .refuse("cpuset", "cpuset is not used in swarm mode: use deploy.resources")

@@ -128,7 +128,7 @@ final class ServiceReader {
     List<Placed<Dependency>> dependencies = dependencies(service, shortName);
     TaskSpecBuilder builder =
         TaskSpec.builder()
-            .resources(ResourceReader.read(deploy))
+            .resources(ResourceReader.read(service, deploy))
             .placement(rules.addTo(DeployReader.placement(deploy)))
             .networks(Placed.specs(networks))
             .dependsOn(Placed.specs(dependencies));

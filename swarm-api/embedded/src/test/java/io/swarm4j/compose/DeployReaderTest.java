@@ -165,6 +165,22 @@ class DeployReaderTest {
   }
 
   @Test
+  void swapLimitIncludesTheMemoryLimit() {
+    String limited = "deploy: {resources: {limits: {memory: 8M}}}, memswap_limit: ";
+
+    assertThat(web(limited + "9M").task().resources().swapBytes()).isEqualTo(1L << 20);
+    assertThat(web(limited + "8M").task().resources().swapBytes()).isZero();
+    assertThat(web(limited + "-1").task().resources().swapBytes()).isEqualTo(-1);
+    assertThat(web(limited + "0").task().resources().swapBytes()).isNull();
+    assertThat(web("mem_swappiness: 0").task().resources().memorySwappiness()).isZero();
+    assertThat(webFaults(limited + "7M")).singleElement().asString().contains("below the memory");
+    assertThat(webFaults("memswap_limit: 9M, mem_swappiness: 101"))
+        .satisfiesExactly(
+            swap -> assertThat(swap).contains("memswap_limit: '9M' needs a memory limit"),
+            swappiness -> assertThat(swappiness).contains("mem_swappiness", "100"));
+  }
+
+  @Test
   void malformedResourcesAndConstraintsAreRefused() {
     assertThat(
             webFaults(

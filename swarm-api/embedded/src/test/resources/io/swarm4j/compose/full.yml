@@ -100,6 +100,8 @@ services:
     user: "1000"
     group_add: [audio]
     hostname: "{{.Task.Name}}"
+    memswap_limit: 80M
+    mem_swappiness: 10
     read_only: true
     tty: true
     stdin_open: true

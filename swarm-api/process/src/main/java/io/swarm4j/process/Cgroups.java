@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,7 +128,7 @@ final class Cgroups {
   private static List<String> needed(ResourceRequirements wanted) {
     List<String> controllers = new ArrayList<>();
     Resources limits = wanted.limits();
-    if (limits != null && limits.memoryBytes() > 0) {
+    if ((limits != null && limits.memoryBytes() > 0) || wanted.memorySwappiness() != null) {
       controllers.add("memory");
     }
     if (limits != null && limits.nanoCpus() > 0) {
@@ -164,14 +165,7 @@ final class Cgroups {
     boolean first = version == Version.V1;
     Resources limits = wanted.limits() == null ? Resources.NONE : wanted.limits();
     switch (controller) {
-      case "memory" -> {
-        String bytes = Long.toString(limits.memoryBytes());
-        Files.writeString(folder.resolve(first ? "memory.limit_in_bytes" : "memory.max"), bytes);
-        Path swap = folder.resolve(first ? "memory.memsw.limit_in_bytes" : "memory.swap.max");
-        if (Files.exists(swap)) {
-          Files.writeString(swap, first ? bytes : "0");
-        }
-      }
+      case "memory" -> limitMemory(folder, limits.memoryBytes(), wanted);
       case "cpu" -> {
         long quota =
             Math.max(
@@ -185,6 +179,29 @@ final class Cgroups {
         }
       }
       default -> Files.writeString(folder.resolve("pids.max"), Long.toString(wanted.pidsLimit()));
+    }
+  }
+
+  /** A process with a memory limit gets no swap space unless it asks for some. */
+  private void limitMemory(Path folder, long bytes, ResourceRequirements wanted)
+      throws IOException {
+    long swap = Objects.requireNonNullElse(wanted.swapBytes(), 0L);
+    boolean unlimited = swap == ResourceRequirements.UNLIMITED_SWAP;
+    if (bytes > 0 && version == Version.V1) {
+      Files.writeString(folder.resolve("memory.limit_in_bytes"), Long.toString(bytes));
+      writeIfThere(folder.resolve("memory.memsw.limit_in_bytes"), unlimited ? -1 : bytes + swap);
+    } else if (bytes > 0) {
+      Files.writeString(folder.resolve("memory.max"), Long.toString(bytes));
+      writeIfThere(folder.resolve("memory.swap.max"), unlimited ? "max" : swap);
+    }
+    if (wanted.memorySwappiness() != null) { // version 2 has no such file
+      writeIfThere(folder.resolve("memory.swappiness"), wanted.memorySwappiness());
+    }
+  }
+
+  private static void writeIfThere(Path file, Object value) throws IOException {
+    if (Files.exists(file)) {
+      Files.writeString(file, value.toString());
     }
   }
 }

@@ -52,6 +52,29 @@ class CgroupsTest {
     assertThat(group.ranOutOfMemory()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({", 0, 67108864", "0, 0, 67108864", "1024, 1024, 67109888", "-1, max, -1"})
+  void swapSpaceIsInAdditionToTheMemoryLimit(Long swap, String second, String first)
+      throws Exception {
+    Path old = Files.createDirectories(root.resolve("memory/task"));
+    Files.createFile(old.resolve("memory.memsw.limit_in_bytes"));
+    Files.createFile(old.resolve("memory.swappiness"));
+    Files.writeString(self, "4:memory:/\n");
+    assertThat(Cgroups.detect(root, self).create("task", LIMITS.withSwap(swap, 7))).isPresent();
+
+    Path unified = Files.createDirectories(root.resolve("me/task"));
+    Files.createFile(unified.resolve("memory.swap.max"));
+    Files.writeString(root.resolve("cgroup.controllers"), "cpu memory pids");
+    Files.writeString(root.resolve("me/cgroup.subtree_control"), "cpu memory pids");
+    Files.writeString(self, "0::/me\n");
+    assertThat(Cgroups.detect(root, self).create("task", LIMITS.withSwap(swap, 7))).isPresent();
+
+    assertThat(old.resolve("memory.memsw.limit_in_bytes")).hasContent(first);
+    assertThat(old.resolve("memory.swappiness")).hasContent("7");
+    assertThat(unified.resolve("memory.swap.max")).hasContent(second);
+    assertThat(unified.resolve("memory.swappiness")).doesNotExist();
+  }
+
   /** A group of the second version with this JVM and other processes in it. */
   private Path occupied(String name, String others) throws Exception {
     Path own = Files.createDirectories(root.resolve(name));
