@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Versions 1.24 to 1.51 are served, and a web page under {@code /dashboard/}. Thread-safe.
+ * <p>Versions 1.24 to 1.56 are served, and a web page under {@code /dashboard/}. Thread-safe.
  */
 public final class EngineApi implements AutoCloseable {
   private final HttpServer server;

@@ -176,6 +176,9 @@ class CompatibilityDocTest {
           "TaskTemplate.ContainerSpec.Healthcheck.Test",
           ApiFixture.MAPPER.readTree("[\"CMD\",\"true\"]"));
     }
+    if (row.subject().endsWith("SwapBytes")) {
+      set(spec, "TaskTemplate.Resources.Limits.MemoryBytes", ApiFixture.MAPPER.readTree("8388608"));
+    }
     JsonNode value = value(row, name);
     set(spec, row.subject(), value);
     var created = fixture.post("/services/create", spec.toString());

@@ -47,7 +47,7 @@ class DockerCliTest {
   @Feature({"B01", "B03", "B04", "D01", "D02", "D05"})
   void systemAndNodes(Path program) {
     DockerCli docker = docker(program);
-    assertThat(docker.run("version").ok()).contains("Server").contains("1.51");
+    assertThat(docker.run("version").ok()).contains("Server").contains("1.56");
     assertThat(docker.run("info").ok()).contains("Swarm: active").contains("Name: m1");
     assertThat(
             docker

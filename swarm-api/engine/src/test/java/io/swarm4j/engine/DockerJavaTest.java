@@ -139,7 +139,7 @@ class DockerJavaTest {
   @Feature({"R01"})
   void servicesFromCreationToRemoval() throws Exception {
     docker.pingCmd().exec();
-    assertThat(docker.versionCmd().exec().getApiVersion()).isEqualTo("1.51");
+    assertThat(docker.versionCmd().exec().getApiVersion()).isEqualTo("1.56");
     assertThat(docker.infoCmd().exec().getName()).isEqualTo("m1");
     assertThat(docker.listSwarmNodesCmd().exec())
         .extracting(node -> node.getSpec().getRole())

@@ -178,7 +178,7 @@ class HostileClientsTest {
             "client version 1.10 is too old. Minimum supported API version is 1.24, please upgrade"
                 + " your client to a newer version");
     assertThat(fixture.get("/v1.99/info").message())
-        .isEqualTo("client version 1.99 is too new. Maximum supported API version is 1.51");
+        .isEqualTo("client version 1.99 is too new. Maximum supported API version is 1.56");
     assertThat(fixture.get("/v1.99/info").status()).isEqualTo(400);
     assertThat(fixture.get("/v1.24/info").status()).isEqualTo(200);
   }

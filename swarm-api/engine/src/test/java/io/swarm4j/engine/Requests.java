@@ -62,7 +62,7 @@ final class Requests {
       HttpResponse<byte[]> response =
           client.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
       JsonNode tree =
-          response.headers().firstValue("Content-Type").orElse("").startsWith("application/json")
+          response.headers().firstValue("Content-Type").orElse("").matches("application/json(;.*)?")
               ? ApiFixture.MAPPER.readTree(response.body())
               : ApiFixture.MAPPER.nullNode();
       return new Answer(response.statusCode(), tree, response);

@@ -5,12 +5,38 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A version of the Engine API, such as 1.41. */
-public record ApiVersion(int major, int minor) implements Comparable<ApiVersion> {
+/**
+ * A version of the Engine API, such as 1.41.
+ *
+ * @param implied whether the request named none. It then gets the additions of all versions, and
+ *     still what those after {@link #BEFORE_REMOVALS} have removed, so that its program keeps
+ *     working.
+ */
+public record ApiVersion(int major, int minor, boolean implied) implements Comparable<ApiVersion> {
   public static final ApiVersion OLDEST = new ApiVersion(1, 24);
-  public static final ApiVersion NEWEST = new ApiVersion(1, 51);
+  public static final ApiVersion NEWEST = new ApiVersion(1, 56);
+  public static final ApiVersion BEFORE_REMOVALS = new ApiVersion(1, 51);
 
   private static final Pattern SEGMENT = Pattern.compile("v(\\d{1,4})\\.(\\d{1,4})");
+
+  public ApiVersion(int major, int minor) {
+    this(major, minor, false);
+  }
+
+  /** The same version for a request that names none. */
+  public ApiVersion asImplied() {
+    return new ApiVersion(major, minor, true);
+  }
+
+  /** Whether a request gets what version 1.{@code since} has added to the swarm's own routes. */
+  public boolean hasAdditionsOf(int since) {
+    return implied || isAtLeast(1, since);
+  }
+
+  /** Whether a request goes without what version 1.{@code since} has removed. */
+  public boolean hasRemovalsOf(int since) {
+    return !implied && isAtLeast(1, since);
+  }
 
   /** The version that a request's path begins with, null if it has none. */
   public static @Nullable ApiVersion of(Request request) {

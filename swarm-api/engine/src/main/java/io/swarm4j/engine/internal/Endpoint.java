@@ -109,7 +109,9 @@ public final class Endpoint implements AutoCloseable {
     events.prepare(); // so that what this request changes can be asked for later
     ApiVersion version = ApiVersion.of(request);
     if (version == null) {
-      return access.newest().thenCompose(Actor.keep(newest -> routes.answer(request, newest)));
+      return access
+          .newest()
+          .thenCompose(Actor.keep(newest -> routes.answer(request, newest.asImplied())));
     }
     Request plain = request.withoutFirstSegment();
     if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version

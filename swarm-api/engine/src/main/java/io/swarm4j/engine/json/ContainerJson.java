@@ -86,6 +86,12 @@ public final class ContainerJson {
         .put("PidsLimit", spec.task().resources().pidsLimit())
         .put("ReadonlyRootfs", container.readOnly())
         .put("AutoRemove", false);
+    if (spec.task().resources().swapBytes() != null) {
+      host.put("MemorySwap", spec.task().resources().memoryAndSwapBytes());
+    }
+    if (spec.task().resources().memorySwappiness() != null) {
+      host.put("MemorySwappiness", spec.task().resources().memorySwappiness());
+    }
     host.putObject("RestartPolicy").put("Name", "no").put("MaximumRetryCount", 0);
     host.putObject("LogConfig").put("Type", "json-file").putObject("Config");
     node.set("Mounts", Json.list(container.mounts(), ContainerJson::mount));

@@ -90,6 +90,12 @@ public final class Fields {
     return this;
   }
 
+  /** The same fields for an API version that does not have those of some names, at any depth. */
+  public Fields without(Set<String> names) {
+    notes.unknown(names);
+    return this;
+  }
+
   /** Leaves a field unread, whatever it says. */
   public void skip(String name) {
     take(name);
@@ -352,6 +358,9 @@ public final class Fields {
   }
 
   private @Nullable JsonNode take(String name) {
+    if (notes.isUnknown(name)) {
+      return null;
+    }
     JsonNode value = unread.remove(name.toLowerCase(Locale.ROOT));
     return value == null || value.isNull() ? null : value;
   }

@@ -74,6 +74,6 @@ final class LeftOut {
     JsonNode value = parent.path(name);
     return name.equals(TARGET_PORT)
         ? value.asInt() == parent.path("PublishedPort").asInt()
-        : Fields.isEmpty(value);
+        : Fields.isEmpty(value) && !value.has("MemorySwappiness"); // where 0 is a setting
   }
 }

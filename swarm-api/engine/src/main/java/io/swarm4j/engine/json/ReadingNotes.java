@@ -19,7 +19,17 @@ final class ReadingNotes {
   private final List<InvalidSpecException> refusals = new ArrayList<>();
   private final List<Fault> faults = new ArrayList<>();
   private final Set<String> leftOut = new HashSet<>();
+  private Set<String> unknown = Set.of();
   private boolean collecting;
+
+  /** From now on, fields of these names count as unknown. */
+  void unknown(Set<String> names) {
+    unknown = names;
+  }
+
+  boolean isUnknown(String name) {
+    return unknown.contains(name);
+  }
 
   void warn(String text) {
     warnings.add(text);

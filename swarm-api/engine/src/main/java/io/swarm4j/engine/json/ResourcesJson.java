@@ -26,7 +26,15 @@ final class ResourcesJson {
             "Reservations",
             reserved ->
                 resources(reserved, reserved.objects("GenericResources", ResourcesJson::generic)));
-    return new ResourceRequirements(noneAsNull(limits), noneAsNull(reservations), pids[0]);
+    Long swap = fields.maybeNumber("SwapBytes");
+    Integer swappiness = fields.maybeInteger("MemorySwappiness");
+    boolean limited = limits != null && limits.memoryBytes() > 0;
+    return new ResourceRequirements(
+        noneAsNull(limits),
+        noneAsNull(reservations),
+        pids[0],
+        swap == null || (swap == 0 && !limited) ? null : swap, // an empty value is never refused
+        swappiness == null || swappiness == -1 ? null : swappiness);
   }
 
   private static Resources resources(Fields fields, List<GenericResource> generic) {
@@ -64,6 +72,12 @@ final class ResourcesJson {
     }
     Json.putNumber(limits, "Pids", requirements.pidsLimit());
     put(node.putObject("Reservations"), requirements.reserved());
+    if (requirements.swapBytes() != null) {
+      node.put("SwapBytes", requirements.swapBytes());
+    }
+    if (requirements.memorySwappiness() != null) {
+      node.put("MemorySwappiness", requirements.memorySwappiness());
+    }
     return node;
   }
 

@@ -227,7 +227,9 @@ public final class LocalEngine implements AutoCloseable {
   }
 
   private String target(Call call) {
-    return target("/v" + call.version() + call.request().target());
+    ApiVersion asked = call.version();
+    boolean capped = asked.implied() && asked.compareTo(ApiVersion.BEFORE_REMOVALS) > 0;
+    return target("/v" + (capped ? ApiVersion.BEFORE_REMOVALS : asked) + call.request().target());
   }
 
   /**

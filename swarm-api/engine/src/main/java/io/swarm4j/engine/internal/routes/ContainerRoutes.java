@@ -2,6 +2,7 @@ package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Permission.READ;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
@@ -27,6 +28,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -39,6 +41,7 @@ import java.util.concurrent.CompletionStage;
 public final class ContainerRoutes {
   private static final String[] FILTERS = {
     "ancestor",
+    "annotation",
     "before",
     "exited",
     "expose",
@@ -56,6 +59,9 @@ public final class ContainerRoutes {
     "status",
     "volume"
   };
+
+  private static final String[] FILTERS_BEFORE_56 =
+      Arrays.stream(FILTERS).filter(name -> !name.equals("annotation")).toArray(String[]::new);
 
   private static final Set<String> STATES =
       Set.of("created", "restarting", "running", "removing", "paused", "exited", "dead");
@@ -75,7 +81,7 @@ public final class ContainerRoutes {
   }
 
   private CompletionStage<Response> list(Call call) {
-    Filters filters = call.filters(FILTERS);
+    Filters filters = call.filters(call.version().hasAdditionsOf(56) ? FILTERS : FILTERS_BEFORE_56);
     LocalEngine engine = access.engine();
     if (engine == null || filters.has("node") || filters.has("scope")) {
       return CompletableFuture.completedFuture(ofTasks(call, filters));
@@ -131,7 +137,19 @@ public final class ContainerRoutes {
                     .thenComparing(Task::id))
             .limit(limit > 0 ? limit : Long.MAX_VALUE)
             .toList();
-    return Answers.json(Json.list(found, json::summary));
+    boolean health = call.version().hasAdditionsOf(52);
+    return Answers.json(
+        Json.list(
+            found, task -> health ? withHealth(json.summary(task), task) : json.summary(task)));
+  }
+
+  private static ObjectNode withHealth(ObjectNode summary, Task task) {
+    TaskHealth health = ContainerJson.isRunning(task) ? task.status().health() : null;
+    summary
+        .putObject("Health")
+        .put("Status", health == null ? "none" : health.state().name().toLowerCase(Locale.ROOT))
+        .put("FailingStreak", health == null ? 0 : health.failingStreak());
+    return summary;
   }
 
   /** This node's unless {@code node=NAME} or {@code scope=swarm} asks for others. */
@@ -159,6 +177,7 @@ public final class ContainerRoutes {
         && (filters.matches("name", containers.name(task))
             || filters.matches("name", "/" + containers.name(task)))
         && filters.any("ancestor", image -> isOf(container.image(), image))
+        && !filters.has("annotation") // the containers of tasks have none
         && filters.is("status", state)
         && filters.is("exited", String.valueOf(exit == null ? 0 : exit))
         && filters.is("health", verdict)

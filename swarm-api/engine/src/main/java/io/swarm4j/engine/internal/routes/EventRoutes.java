@@ -17,7 +17,6 @@ import io.swarm4j.engine.json.EventJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -73,9 +72,8 @@ public final class EventRoutes {
     Predicate<EventJson> wanted =
         event -> matches(event, filters) && (until == null || !event.at().isAfter(until));
     boolean over = until != null && !until.isAfter(now);
-    return new Response.Streamed(
-        200,
-        Map.of("Content-Type", "application/json"),
+    return JsonStreams.negotiated(
+        call,
         sink -> {
           if (over) {
             if (!ofEngineOnly) {

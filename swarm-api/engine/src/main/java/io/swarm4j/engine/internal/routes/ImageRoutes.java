@@ -4,6 +4,7 @@ import static io.swarm4j.engine.internal.Permission.DEPLOY;
 import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.Permission.READ;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -20,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -41,9 +43,9 @@ public final class ImageRoutes {
         .later(
             "GET", "/distribution/{name...}/json", OPERATOR, new DistributionRoute(access)::answer)
         .later("GET", "/system/df", READ, this::diskUse)
-        .post("/containers/prune", DEPLOY, call -> nothingPruned("ContainersDeleted"))
-        .post("/images/prune", DEPLOY, call -> nothingPruned("ImagesDeleted"))
-        .post("/build/prune", DEPLOY, call -> nothingPruned("CachesDeleted"));
+        .later("POST", "/containers/prune", DEPLOY, nothingPruned("ContainersDeleted"))
+        .later("POST", "/images/prune", DEPLOY, nothingPruned("ImagesDeleted"))
+        .later("POST", "/build/prune", DEPLOY, nothingPruned("CachesDeleted"));
   }
 
   private Response list(Call call) {
@@ -111,15 +113,13 @@ public final class ImageRoutes {
   }
 
   /** Without an engine there is nothing that its tasks do not need. */
-  private static Response nothingPruned(String what) {
-    return Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));
+  private static Routes.AsyncHandler nothingPruned(String what) {
+    Response report = Answers.json(Json.object().putNull(what).put("SpaceReclaimed", 0));
+    return JsonStreams.pruning(call -> CompletableFuture.completedFuture(report));
   }
 
   private CompletionStage<Response> diskUse(Call call) {
-    ObjectNode node = Json.object().put("LayersSize", 0);
-    node.set("Images", Json.list(images().values(), image -> image));
-    node.putArray("Containers");
-    node.putArray("BuildCache");
-    return volumes.withUses().thenApply(found -> Answers.json(node.set("Volumes", found)));
+    ArrayNode images = Json.list(images().values(), image -> image);
+    return volumes.withUses().thenApply(found -> DiskUsage.answer(call, images, found));
   }
 }

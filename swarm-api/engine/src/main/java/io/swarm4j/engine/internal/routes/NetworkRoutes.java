@@ -27,8 +27,12 @@ import io.swarm4j.model.BuiltInNetworks;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.ipam.Holdings;
+import io.swarm4j.network.ipam.PoolUsage;
+import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +56,7 @@ public final class NetworkRoutes {
     routes
         .later("GET", "/networks", READ, this::list)
         .later("POST", "/networks/create", DEPLOY, this::create)
-        .later("POST", "/networks/prune", DEPLOY, this::prune)
+        .later("POST", "/networks/prune", DEPLOY, JsonStreams.pruning(this::prune))
         .get("/networks/{id}", READ, this::inspect)
         .later("DELETE", "/networks/{id}", DEPLOY, this::remove);
     if (access.engine() == null) {
@@ -134,7 +138,24 @@ public final class NetworkRoutes {
       NetworkJson.addServices(json, network, swarm.view());
     }
     NetworkJson.addContainers(json, network, TaskContainers.of(access).here(), swarm.view());
+    if (call.version().hasAdditionsOf(52) && known == null && access.isManager()) {
+      addStatus(json, network, swarm.view());
+    }
     return Answers.json(json);
+  }
+
+  /** As Docker counts: the addresses of the subnet itself, its gateway and broadcast are in use. */
+  private static void addStatus(ObjectNode json, Network network, View view) {
+    ObjectNode subnets = json.putObject("Status").putObject("IPAM").putObject("Subnets");
+    List<PoolUsage> usage = Holdings.of(view).usage(network);
+    for (int i = 0; i < usage.size(); i++) {
+      IpPool pool = network.pools().get(i);
+      int fixed = (pool.subnet().address().isV4() ? 3 : 2) + pool.reserved().size();
+      subnets
+          .putObject(pool.subnet().toString())
+          .put("IPsInUse", fixed + usage.get(i).held())
+          .put("DynamicIPsAvailable", Math.max(0, usage.get(i).free()));
+    }
   }
 
   private CompletionStage<Response> create(Call call) {

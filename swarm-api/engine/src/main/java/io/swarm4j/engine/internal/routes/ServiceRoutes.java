@@ -62,7 +62,7 @@ public final class ServiceRoutes {
             .filter(service -> filters.is("mode", mode(service.spec().mode())))
             .filter(service -> filters.is("runtime", "container"))
             .toList();
-    return Response.of(200, "application/json", texts.list(found, counts, view));
+    return SwapFields.answer(call, texts.list(found, counts, view));
   }
 
   private static String mode(ServiceMode mode) {
@@ -73,7 +73,7 @@ public final class ServiceRoutes {
   private CompletionStage<Response> create(Call call) {
     Swarm swarm = access.swarm();
     Payload login = RegistryHeader.of(call);
-    Fields body = call.body();
+    Fields body = SwapFields.body(call);
     ServiceSpec spec =
         ServiceSpecJson.read(body.orText("Name", this::freeName), null, swarm.view());
     body.end();
@@ -113,7 +113,7 @@ public final class ServiceRoutes {
     Swarm swarm = access.swarm();
     boolean defaults = call.query().flag("insertDefaults");
     Service service = find(swarm, call);
-    return Answers.json(ServiceJson.write(service, defaults, swarm.view()));
+    return SwapFields.answer(call, Json.bytes(ServiceJson.write(service, defaults, swarm.view())));
   }
 
   private CompletionStage<Response> update(Call call) {
@@ -128,13 +128,13 @@ public final class ServiceRoutes {
       throw new ApiException(400, "unrecognized rollback option " + rollback);
     }
     Payload login = RegistryHeader.of(call, present);
-    Fields body = call.body();
+    Fields body = SwapFields.body(call);
     ServiceSpec spec = ServiceSpecJson.read(body, present.spec(), swarm.view());
     body.end();
     return swarm
         .services()
         .asGiven()
-        .updateAsync(id, version, with(login, spec))
+        .updateAsync(id, version, with(login, SwapFields.kept(call, spec, present.spec())))
         .thenApply(service -> updated(body.warnings()));
   }
 

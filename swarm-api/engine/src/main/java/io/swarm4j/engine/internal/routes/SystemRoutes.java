@@ -125,7 +125,7 @@ public final class SystemRoutes {
   private CompletionStage<Response> info(Call call) {
     return withEngine(
         "/info",
-        info(),
+        info(call.version()),
         (ours, theirs) -> {
           for (String field : List.of("Swarm", "Name")) {
             theirs.set(field, ours.get(field));
@@ -134,7 +134,7 @@ public final class SystemRoutes {
         });
   }
 
-  private ObjectNode info() {
+  private ObjectNode info(ApiVersion version) {
     NodeDescription self = description();
     ObjectNode node = Json.object().put("ID", access.seat().hostname());
     putTasks(node);
@@ -160,6 +160,9 @@ public final class SystemRoutes {
             "BridgeNfIptables",
             "BridgeNfIp6tables")) {
       node.put(present, true);
+    }
+    if (version.hasRemovalsOf(52)) {
+      node.remove(List.of("BridgeNfIptables", "BridgeNfIp6tables"));
     }
     node.put("LoggingDriver", "json-file")
         .put("CgroupDriver", "none")

@@ -5,10 +5,10 @@ import static io.swarm4j.engine.internal.Permission.READ;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
-import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.TaskJson;
 import io.swarm4j.engine.json.TaskTexts;
 import io.swarm4j.model.GuestServices;
@@ -54,7 +54,7 @@ public final class TaskRoutes {
             .filter(task -> nodes.isEmpty() || nodes.contains(task.nodeId()))
             .filter(task -> matches(task, filters, view))
             .toList();
-    return Response.of(200, "application/json", texts.list(found, view));
+    return SwapFields.answer(call, texts.list(found, view));
   }
 
   private NodeId node(Swarm swarm, String reference) {
@@ -108,6 +108,6 @@ public final class TaskRoutes {
   private Response inspect(Call call) {
     Swarm swarm = access.swarm();
     Task task = swarm.tasks().get(call.variable("id"));
-    return Answers.json(new TaskJson(swarm.view()).write(task));
+    return SwapFields.answer(call, Json.bytes(new TaskJson(swarm.view()).write(task)));
   }
 }

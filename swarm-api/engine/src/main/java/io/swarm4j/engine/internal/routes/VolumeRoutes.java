@@ -46,7 +46,7 @@ public final class VolumeRoutes {
         .later("GET", "/volumes", READ, this::list)
         .later("GET", "/volumes/{id}", READ, this::inspect)
         .later("DELETE", "/volumes/{id}", ADMINISTER, this::remove)
-        .later("POST", "/volumes/prune", ADMINISTER, this::prune);
+        .later("POST", "/volumes/prune", ADMINISTER, JsonStreams.pruning(this::prune));
   }
 
   private Volumes volumes() {

@@ -1,0 +1,142 @@
+package io.swarm4j.engine.internal.routes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.json.Json;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Answers that consist of several JSON objects, in the formats of version 1.52 and later. */
+final class JsonStreams {
+  private static final String LINES = "application/jsonl";
+  private static final String SEQUENCE = "application/json-seq";
+
+  /** The formats, each with the minor version that has added it. */
+  private static final Map<String, Integer> SINCE =
+      Map.of("application/x-ndjson", 52, SEQUENCE, 52, LINES, 53);
+
+  private static final Pattern WEIGHT = Pattern.compile(";\\s*q=([01](\\.\\d{0,3})?)");
+
+  private JsonStreams() {}
+
+  /**
+   * A stream in the format that the client's {@code Accept} header prefers.
+   *
+   * @param source writes one line at a time
+   */
+  static Response negotiated(Call call, Response.Source source) {
+    String chosen = "application/json";
+    double best = 0;
+    String accepted = Objects.requireNonNullElse(call.request().header("Accept"), "");
+    for (String range : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
+      String type = range.split(";", -1)[0].strip();
+      Matcher given = WEIGHT.matcher(range);
+      double weight = given.find() ? Double.parseDouble(given.group(1)) : 1;
+      Integer since = SINCE.get(type);
+      if (since != null && call.version().hasAdditionsOf(since) && weight > best) {
+        chosen = type;
+        best = weight;
+      }
+    }
+    return new Response.Streamed(
+        200,
+        Map.of("Content-Type", chosen),
+        chosen.equals(SEQUENCE) ? sink -> source.start(new Separated(sink)) : source);
+  }
+
+  /** A prune route that knows {@code stream=true}: a line for each deletion, then the report. */
+  static Routes.AsyncHandler pruning(Routes.AsyncHandler route) {
+    return call -> {
+      if (!call.version().hasAdditionsOf(56) || !call.query().flag("stream")) {
+        return route.apply(call);
+      }
+      // An engine that takes part has to answer with its report alone.
+      return route
+          .apply(
+              new Call(
+                  call.request().withParameter("stream", null), call.version(), call.variables()))
+          .thenApply(
+              answer ->
+                  answer instanceof Response.Whole report && report.status() == 200
+                      ? Response.of(200, LINES, progress(Json.object(report.body())))
+                      : answer);
+    };
+  }
+
+  private static byte[] progress(ObjectNode report) {
+    ByteArrayOutputStream lines = new ByteArrayOutputStream();
+    for (JsonNode deleted : report) { // its one array names them; numbers have no elements
+      for (JsonNode name : deleted) {
+        lines.writeBytes(
+            Json.bytes(Json.object().put("id", name.asText()).put("status", "deleted")));
+      }
+    }
+    lines.writeBytes(Json.bytes(Json.object().set("aux", report)));
+    return lines.toByteArray();
+  }
+
+  /** Puts the record separator of RFC 7464 before each line. */
+  private record Separated(Sink sink) implements Sink {
+    @Override
+    public boolean write(byte[] line) {
+      byte[] separated = new byte[line.length + 1];
+      separated[0] = 0x1e;
+      System.arraycopy(line, 0, separated, 1, line.length);
+      return sink.write(separated);
+    }
+
+    @Override
+    public long pending() {
+      return sink.pending();
+    }
+
+    @Override
+    public void whenReady(Runnable action) {
+      sink.whenReady(action);
+    }
+
+    @Override
+    public void awaitReady() {
+      sink.awaitReady();
+    }
+
+    @Override
+    public void pauseReading() {
+      sink.pauseReading();
+    }
+
+    @Override
+    public void resumeReading() {
+      sink.resumeReading();
+    }
+
+    @Override
+    public void end() {
+      sink.end();
+    }
+
+    @Override
+    public void endAfter(Duration time) {
+      sink.endAfter(time);
+    }
+
+    @Override
+    public void abort() {
+      sink.abort();
+    }
+
+    @Override
+    public void whenEnded(Runnable action) {
+      sink.whenEnded(action);
+    }
+  }
+}
