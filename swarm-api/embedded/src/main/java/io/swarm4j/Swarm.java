@@ -17,6 +17,7 @@ import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
 import io.swarm4j.internal.api.RebalanceApi;
+import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.StacksApi;
@@ -69,6 +70,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>The swarm that a builder starts names and lists what is in the default scope; its {@link
+ * #view}, its watches and its {@link #nodes} cover all {@link #scopes}.
+ *
  * <p>Thread-safe. A JVM can have several swarms. A swarm installs no hooks or handlers, its threads
  * are daemons with its name, and {@link #close()} leaves nothing behind.
  */
@@ -76,10 +80,15 @@ public final class Swarm implements AutoCloseable {
   /** What a data directory holds beside the state. */
   private static final String TASK_FILES = "runtime";
 
+  /** Reaches all scopes, unless this is the API of one. */
   private final Host engine;
+
+  /** Confined to the scope in which this API names and lists things. */
+  private final Host own;
 
   Swarm(Host engine) {
     this.engine = engine;
+    this.own = engine.confined();
   }
 
   /**
@@ -102,17 +111,27 @@ public final class Swarm implements AutoCloseable {
     return engine.options().name();
   }
 
+  /** The scope whose objects this API names and lists; empty for the default scope. */
+  public String scope() {
+    return engine.scope();
+  }
+
+  /** Separates tenants. */
+  public Scopes scopes() {
+    return new ScopesApi(engine.requireOperator("scopes"), Swarm::new);
+  }
+
   public Services services() {
-    return new ServicesApi(engine, engine.registry(), false);
+    return new ServicesApi(own, own.registry(), false);
   }
 
   public Nodes nodes() {
-    return new NodesApi(engine);
+    return new NodesApi(engine.requireOperator("nodes"));
   }
 
   /** What has happened to services, tasks and nodes, and why. */
   public History history() {
-    return new HistoryApi(engine::view);
+    return new HistoryApi(own::view);
   }
 
   /**
@@ -128,36 +147,36 @@ public final class Swarm implements AutoCloseable {
 
   /** Spreads running tasks evenly again. */
   public Rebalance rebalance() {
-    return new RebalanceApi(engine);
+    return new RebalanceApi(engine.requireOperator("rebalancing"));
   }
 
   public Tasks tasks() {
-    return new TasksApi(engine);
+    return new TasksApi(own);
   }
 
   public Jobs jobs() {
-    return new JobsApi(engine);
+    return new JobsApi(own);
   }
 
   public Networks networks() {
-    return new NetworksApi(engine);
+    return new NetworksApi(own);
   }
 
   public Secrets secrets() {
-    return new SecretsApi(engine);
+    return new SecretsApi(own);
   }
 
   public Configs configs() {
-    return new ConfigsApi(engine);
+    return new ConfigsApi(own);
   }
 
   /** Which node has which volume. */
   public SwarmVolumes volumes() {
-    return new VolumesApi(engine);
+    return new VolumesApi(own);
   }
 
   public Stacks stacks() {
-    return new StacksApi(engine);
+    return new StacksApi(own);
   }
 
   /**
@@ -165,7 +184,7 @@ public final class Swarm implements AutoCloseable {
    * object.
    */
   public AuditTrail audit() {
-    return engine.options().audit();
+    return engine.requireOperator("the audit trail").options().audit();
   }
 
   /**
@@ -181,6 +200,7 @@ public final class Swarm implements AutoCloseable {
   /** Asynchronous version of {@link #auditReport}. */
   public CompletionStage<AuditReport> auditReportAsync(Duration limit) {
     return engine
+        .requireOperator("the audit trail")
         .nodes()
         .auditReport(limit)
         .map(engine::forUsers)
@@ -197,7 +217,7 @@ public final class Swarm implements AutoCloseable {
 
   /** What this process has done for the swarm; cheap enough to be read every few seconds. */
   public Counts counts() {
-    Path directory = engine.options().dataDirectory();
+    Path directory = engine.requireOperator("the swarm's counts").options().dataDirectory();
     return new Counts(
         engine.state().isLeading(),
         engine.state().counts(),
@@ -207,7 +227,7 @@ public final class Swarm implements AutoCloseable {
 
   /** Finds and repairs differences between the intended and the actual network configuration. */
   public Doctor doctor() {
-    return new DoctorApi(engine);
+    return new DoctorApi(engine.requireOperator("the doctor"));
   }
 
   /**
@@ -217,6 +237,7 @@ public final class Swarm implements AutoCloseable {
    */
   public Faults faults() {
     return engine
+        .requireOperator("faults")
         .nodes()
         .faults()
         .orElseThrow(
@@ -239,7 +260,7 @@ public final class Swarm implements AutoCloseable {
    * @param version {@code view().cluster().meta().version()} of what was read
    */
   public CompletionStage<Cluster> updateAsync(long version, ClusterSpec spec) {
-    return new ClusterApi(engine).update(version, spec);
+    return new ClusterApi(engine.requireOperator("the swarm's settings")).update(version, spec);
   }
 
   /**
@@ -265,7 +286,7 @@ public final class Swarm implements AutoCloseable {
 
   /** Asynchronous version of {@link #finishUpgrade}. */
   public CompletionStage<Cluster> finishUpgradeAsync() {
-    return new ClusterApi(engine).finishUpgrade();
+    return new ClusterApi(engine.requireOperator("the swarm's settings")).finishUpgrade();
   }
 
   /** The newest committed state, as an immutable snapshot. Getting it is cheap. */
@@ -280,7 +301,7 @@ public final class Swarm implements AutoCloseable {
 
   /** The history of {@link #knownView()}: never waits, also while no manager leads. */
   public History knownHistory() {
-    return new HistoryApi(engine::known);
+    return new HistoryApi(own::known);
   }
 
   /**
@@ -355,7 +376,7 @@ public final class Swarm implements AutoCloseable {
    */
   public Map<String, InetSocketAddress> nameServers() {
     Map<String, InetSocketAddress> byName = new TreeMap<>();
-    View view = engine.known();
+    View view = own.known();
     engine
         .network()
         .nameServers()

@@ -102,7 +102,7 @@ final class AssignmentSource {
     boolean started = !task.state().isBefore(TaskState.STARTING);
     List<TaskFile> files = new ArrayList<>();
     for (PayloadReference reference : container.payloads()) {
-      VersionedPayload payload = VersionedNames.payload(view, reference);
+      VersionedPayload payload = VersionedNames.payload(view.in(task.scope()), reference);
       if (payload != null && (!started || reference.onChange().reachesRunningTasks())) {
         files.add(
             new TaskFile(

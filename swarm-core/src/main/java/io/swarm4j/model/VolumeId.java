@@ -3,7 +3,7 @@ package io.swarm4j.model;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Identity of a volume; it follows from the volume's name and node. */
+/** Identity of a volume; it follows from the volume's scope, name and node. */
 @SinceLevel(3)
 public record VolumeId(long hi, long lo) implements Id {
 
@@ -20,6 +20,11 @@ public record VolumeId(long hi, long lo) implements Id {
   public static VolumeId of(String name, NodeId node) {
     UUID hash = UUID.nameUUIDFromBytes((node + "/" + name).getBytes(StandardCharsets.UTF_8));
     return new VolumeId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
+  }
+
+  /** The id of a scope's volume of a name on a node. */
+  public static VolumeId of(String scope, String name, NodeId node) {
+    return of(scope.isEmpty() ? name : scope + "\0" + name, node);
   }
 
   @Override

@@ -1,12 +1,14 @@
 package io.swarm4j.store;
 
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.ScopeId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,11 +38,36 @@ public final class ChangeFeed implements AutoCloseable {
 
   private final Object lock = new Object();
   private final List<Watch> watches = new ArrayList<>();
-  private Commit[] ring = new Commit[1024];
+  private Commit[] ring;
   private long first = 1; // oldest revision kept
   private long last; // newest revision published
   private long kept; // about as many bytes
   private boolean closed;
+
+  /** The feed that keeps the commits, if this one shows a scope's part of them. */
+  private final @Nullable ChangeFeed source;
+
+  private final @Nullable ScopeId scope;
+
+  /** A feed without commits. */
+  public ChangeFeed() {
+    this(null, null);
+  }
+
+  private ChangeFeed(@Nullable ChangeFeed source, @Nullable ScopeId scope) {
+    this.source = source;
+    this.scope = scope;
+    this.ring = new Commit[source == null ? 1024 : 0];
+  }
+
+  /**
+   * The same changes as one scope sees them, with views that are confined to it.
+   *
+   * @param id null for the default scope
+   */
+  public ChangeFeed in(@Nullable ScopeId id) {
+    return new ChangeFeed(this, id);
+  }
 
   /** Gets committed changes, one call at a time, on the executor given to {@link #watch}. */
   public interface Listener {
@@ -66,6 +93,9 @@ public final class ChangeFeed implements AutoCloseable {
    */
   public AutoCloseable watch(
       long after, Predicate<Change> filter, Executor executor, Listener listener) {
+    if (source != null) {
+      return source.watch(after, all -> true, executor, Confinement.of(listener, filter, scope));
+    }
     Watch watch = new Watch(after, filter, executor, listener);
     synchronized (lock) {
       if (after + 1 < first) {
@@ -87,6 +117,9 @@ public final class ChangeFeed implements AutoCloseable {
    * once if changes after {@code after} are no longer kept.
    */
   public AutoCloseable follow(long after, Executor executor, Listener listener) {
+    if (source != null) {
+      return source.follow(after, executor, Confinement.of(listener, all -> true, scope));
+    }
     Watch watch = new Watch(after, change -> true, executor, listener);
     synchronized (lock) {
       watches.add(watch);

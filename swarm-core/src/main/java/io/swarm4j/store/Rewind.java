@@ -15,24 +15,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Goes back from a state, commit by commit, as far as its history reaches. Only tasks, services,
- * nodes and volumes go back. Not thread-safe.
+ * nodes and volumes go back. From a view of a scope it shows only what belongs to that scope, and
+ * for a named one no nodes and nothing from before its creation. Not thread-safe.
  */
 @Internal
 public final class Rewind {
   private final View present;
+  private final View seen;
+  private final long first;
   private final Iterator<Step> steps;
   private final Map<Id, Optional<StoreObject>> past = new LinkedHashMap<>();
   private @Nullable Step next;
 
   /** Begins at a state. */
   public Rewind(View present) {
-    this.present = present;
+    this.present = present.whole();
+    this.seen = present;
+    this.first = StoredHistory.since(present);
     this.steps = present.tables().chronicle().newestFirst();
     advance();
   }
 
   private void advance() {
-    next = steps.hasNext() ? steps.next() : null;
+    Step step = steps.hasNext() ? steps.next() : null;
+    next = step != null && seen.confinement().isTenant() && step.revision() <= first ? null : step;
   }
 
   /** The commit that is taken back next; null at the beginning of the history. */
@@ -55,7 +61,7 @@ public final class Rewind {
         new Undo.GoingBack() {
           @Override
           public @Nullable StoreObject get(Id id) {
-            return object(id);
+            return stored(id);
           }
 
           @Override
@@ -72,17 +78,24 @@ public final class Rewind {
           "the history does not fit the state before revision " + step.revision(), garbage);
     }
     advance();
+    if (!seen.confinement().isNone()) {
+      changes.removeIf(change -> !change.latest().scope().equals(seen.confinedTo()));
+    }
     return changes;
   }
 
   /** A task, service or node as it was; null if it was not there. */
   public @Nullable StoreObject object(Id id) {
+    return seen.confinement().own(stored(id));
+  }
+
+  private @Nullable StoreObject stored(Id id) {
     Optional<StoreObject> then = past.get(id);
     return then == null ? present.object(id) : then.orElse(null);
   }
 
   /** The state as it was, without secrets and configs. */
   public View state(long revision) {
-    return StoreTransaction.past(present.tables(), revision, past);
+    return seen.alike(StoreTransaction.past(present.tables(), revision, past));
   }
 }

@@ -8,6 +8,8 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretId;
 import io.swarm4j.model.Service;
@@ -31,11 +33,43 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Lists are copies, in an order that follows from ids alone; callers may write to a transaction
  * while they go through one. Names are looked up without regard to case.
+ *
+ * <p>A state has the objects of all scopes and resolves names in the default scope, unless {@link
+ * #in} has confined it.
  */
 public interface State {
 
   /** Number of the last change that this state has seen; rises by one with each committed entry. */
   long revision();
+
+  /**
+   * This state as one scope sees it: lists, ids and names cover only the objects of that scope. A
+   * named scope sees no details of nodes, and cannot reach another scope through this method.
+   *
+   * @param scope its name; empty for the default scope
+   */
+  default State in(String scope) {
+    return this;
+  }
+
+  /** The scope in which names are resolved; empty for the default scope. */
+  default String confinedTo() {
+    return Scope.DEFAULT;
+  }
+
+  default @Nullable Scope scope(ScopeId id) {
+    return null;
+  }
+
+  /** The scope of that name, also if it is being removed. */
+  default @Nullable Scope scopeNamed(String name) {
+    return null;
+  }
+
+  /** All named scopes, those that are being removed included. */
+  default List<Scope> scopes() {
+    return List.of();
+  }
 
   /** The swarm's settings. */
   Cluster cluster();
@@ -72,6 +106,8 @@ public interface State {
       return config(config);
     } else if (id instanceof VolumeId volume) {
       return volume(volume);
+    } else if (id instanceof ScopeId scope) {
+      return scope(scope);
     }
     return cluster().id().equals(id) ? cluster() : null;
   }

@@ -12,6 +12,9 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretId;
 import io.swarm4j.model.Service;
@@ -67,6 +70,7 @@ public final class StoreTransaction implements Transaction {
   private PersistentMap<SecretId, Secret> secrets;
   private PersistentMap<ConfigId, Config> configs;
   private VolumeTable volumes;
+  private ScopeTable scopes;
   private PersistentMap<Name, Id> names;
   private @Nullable Meta lastMeta;
   private boolean deleted;
@@ -96,6 +100,7 @@ public final class StoreTransaction implements Transaction {
     this.secrets = base.secrets();
     this.configs = base.configs();
     this.volumes = base.volumes();
+    this.scopes = base.scopes();
     this.names = base.names();
   }
 
@@ -141,7 +146,7 @@ public final class StoreTransaction implements Transaction {
     } else if (object instanceof Service service && before instanceof Service old) {
       requireSpecs(old, service);
     }
-    T stored = (T) object.withMeta(before == null ? newMeta : updated(before.meta()));
+    T stored = (T) object.withMeta(before == null ? created(object) : updated(before.meta()));
     write(stored, before);
     return stored;
   }
@@ -160,13 +165,28 @@ public final class StoreTransaction implements Transaction {
     payloadBytes += bytes;
   }
 
+  /** A new task belongs to the scope of its service, anything else to the one that it names. */
+  private Meta created(StoreObject object) {
+    String scope = object.scope();
+    if (object instanceof Task task && !scopes.isEmpty()) {
+      Service service = service(task.serviceId());
+      scope = service == null ? scope : service.scope();
+    }
+    if (!scope.isEmpty() && scopeNamed(scope) == null) {
+      throw NotFoundException.of("scope", scope);
+    }
+    return newMeta.in(scope);
+  }
+
   private Meta updated(Meta before) {
     if (before.version() == 0) { // the cluster, which has not been written yet
       return newMeta;
     }
-    if (lastMeta == null || !lastMeta.createdAt().equals(before.createdAt())) {
-      lastMeta =
-          new Meta(revision, before.createdAt(), now); // shared by all that were created together
+    if (lastMeta == null
+        || !lastMeta.createdAt().equals(before.createdAt())
+        || !lastMeta.scope().equals(before.scope())) {
+      // shared by all that were created together
+      lastMeta = new Meta(revision, before.createdAt(), now, before.scope());
     }
     return lastMeta;
   }
@@ -216,23 +236,25 @@ public final class StoreTransaction implements Transaction {
       nodes = nodes.put(node.id(), node);
     } else if (object instanceof Network network) {
       networks = networks.put(network.id(), network);
-      names = names.put(Name.of(Name.Kind.NETWORK, network.name()), network.id());
+      names = names.put(Name.of(network.scope(), Name.Kind.NETWORK, network.name()), network.id());
     } else if (object instanceof Secret secret) {
       secrets = secrets.put(secret.id(), secret);
-      Secret latest = secretNamed(secret.spec().name());
+      Secret latest = in(secret.scope()).secretNamed(secret.spec().name());
       if (latest == null || latest.version() <= secret.version()) {
-        names = names.put(Name.of(Name.Kind.SECRET, secret.spec().name()), secret.id());
+        names =
+            names.put(Name.of(secret.scope(), Name.Kind.SECRET, secret.spec().name()), secret.id());
       }
     } else if (object instanceof Config config) {
       configs = configs.put(config.id(), config);
-      Config latest = configNamed(config.spec().name());
+      Config latest = in(config.scope()).configNamed(config.spec().name());
       if (latest == null || latest.version() <= config.version()) {
-        names = names.put(Name.of(Name.Kind.CONFIG, config.spec().name()), config.id());
+        names =
+            names.put(Name.of(config.scope(), Name.Kind.CONFIG, config.spec().name()), config.id());
       }
     } else if (object instanceof Volume volume) {
       volumes = volumes.put(volume);
-    } else {
-      cluster = (Cluster) object;
+    } else if (object instanceof Cluster written) {
+      cluster = written;
     }
     note(before, object);
   }
@@ -240,11 +262,13 @@ public final class StoreTransaction implements Transaction {
   private void note(@Nullable StoreObject before, @Nullable StoreObject after) {
     touchedAgain |= before == null ? deleted : before.meta().version() == revision;
     deleted |= after == null;
-    journal.add(new Change(before, after));
+    Change change = new Change(before, after);
+    journal.add(change);
+    scopes = scopes.after(change);
   }
 
   private void indexService(Service service, @Nullable Service before) {
-    Name name = Name.of(Name.Kind.SERVICE, service.name());
+    Name name = Name.of(service.scope(), Name.Kind.SERVICE, service.name());
     if (!service.isRemoved()) {
       names = names.put(name, service.id());
     } else if (before != null && service.id().equals(names.get(name))) {
@@ -262,48 +286,48 @@ public final class StoreTransaction implements Transaction {
       tasks.remove(task);
     } else if (before instanceof Service service) {
       services = services.remove(service.id());
-      forget(Name.Kind.SERVICE, service.name(), service.id());
+      forget(Name.Kind.SERVICE, service.name(), service);
     } else if (id instanceof NodeId node) {
       nodes = nodes.remove(node);
     } else if (before instanceof Network network) {
       networks = networks.remove(network.id());
-      forget(Name.Kind.NETWORK, network.name(), network.id());
+      forget(Name.Kind.NETWORK, network.name(), network);
     } else if (before instanceof Secret secret) {
       secrets = secrets.remove(secret.id());
-      if (forget(Name.Kind.SECRET, secret.spec().name(), secret.id()) && secret.version() > 1) {
-        secrets().stream()
+      if (forget(Name.Kind.SECRET, secret.spec().name(), secret) && secret.version() > 1) {
+        in(secret.scope()).secrets().stream()
             .filter(other -> other.spec().name().equalsIgnoreCase(secret.spec().name()))
             .max(Comparator.comparingInt(Secret::version))
-            .ifPresent(latest -> remember(Name.Kind.SECRET, latest.spec().name(), latest.id()));
+            .ifPresent(latest -> remember(Name.Kind.SECRET, latest.spec().name(), latest));
       }
     } else if (before instanceof Config config) {
       configs = configs.remove(config.id());
-      if (forget(Name.Kind.CONFIG, config.spec().name(), config.id()) && config.version() > 1) {
-        configs().stream()
+      if (forget(Name.Kind.CONFIG, config.spec().name(), config) && config.version() > 1) {
+        in(config.scope()).configs().stream()
             .filter(other -> other.spec().name().equalsIgnoreCase(config.spec().name()))
             .max(Comparator.comparingInt(Config::version))
-            .ifPresent(latest -> remember(Name.Kind.CONFIG, latest.spec().name(), latest.id()));
+            .ifPresent(latest -> remember(Name.Kind.CONFIG, latest.spec().name(), latest));
       }
     } else if (id instanceof VolumeId volume) {
       volumes = volumes.remove(volume);
-    } else {
+    } else if (before instanceof Cluster) {
       throw new IllegalArgumentException("the cluster object cannot be deleted");
     }
     note(before, null);
   }
 
   /** Whether the name stood for the object until now. */
-  private boolean forget(Name.Kind kind, String name, Id id) {
-    Name key = Name.of(kind, name);
-    boolean meant = id.equals(names.get(key));
+  private boolean forget(Name.Kind kind, String name, StoreObject object) {
+    Name key = Name.of(object.scope(), kind, name);
+    boolean meant = object.id().equals(names.get(key));
     if (meant) {
       names = names.remove(key);
     }
     return meant;
   }
 
-  private void remember(Name.Kind kind, String name, Id id) {
-    names = names.put(Name.of(kind, name), id);
+  private void remember(Name.Kind kind, String name, StoreObject object) {
+    names = names.put(Name.of(object.scope(), kind, name), object.id());
   }
 
   /** Applies an entry that a leader made, as it stands. */
@@ -405,7 +429,8 @@ public final class StoreTransaction implements Transaction {
         && networks == base.networks()
         && secrets == base.secrets()
         && configs == base.configs()
-        && volumes == base.volumes();
+        && volumes == base.volumes()
+        && scopes == base.scopes();
   }
 
   /** An earlier state, made of a later one and the objects that differ. */
@@ -436,6 +461,7 @@ public final class StoreTransaction implements Transaction {
             secrets,
             configs,
             volumes,
+            scopes,
             frozen.slots(),
             frozen.onNode(),
             names,
@@ -463,6 +489,7 @@ public final class StoreTransaction implements Transaction {
     secrets = to.secrets();
     configs = to.configs();
     volumes = to.volumes();
+    scopes = to.scopes();
     names = to.names();
     journal.subList(savepoint.journalSize, journal.size()).clear();
     requests.subList(savepoint.requestCount, requests.size()).clear();
@@ -483,6 +510,40 @@ public final class StoreTransaction implements Transaction {
   @Override
   public long revision() {
     return revision;
+  }
+
+  @Override
+  public Transaction in(String scope) {
+    return scope.isEmpty() && scopes.isEmpty()
+        ? this
+        : new ScopedTransaction(this, Confinement.to(scope));
+  }
+
+  ScopeTable scopeTable() {
+    return scopes;
+  }
+
+  VolumeTable volumeTable() {
+    return volumes;
+  }
+
+  @Nullable Id named(Name name) {
+    return names.get(name);
+  }
+
+  @Override
+  public @Nullable Scope scope(ScopeId id) {
+    return scopes.byId().get(id);
+  }
+
+  @Override
+  public @Nullable Scope scopeNamed(String name) {
+    return scopes.byName().get(name);
+  }
+
+  @Override
+  public List<Scope> scopes() {
+    return listed(scopes.byId());
   }
 
   @Override
@@ -527,22 +588,30 @@ public final class StoreTransaction implements Transaction {
 
   @Override
   public @Nullable Service serviceNamed(String name) {
-    return names.get(Name.of(Name.Kind.SERVICE, name)) instanceof ServiceId id ? service(id) : null;
+    return named(Name.of(Scope.DEFAULT, Name.Kind.SERVICE, name)) instanceof ServiceId id
+        ? service(id)
+        : null;
   }
 
   @Override
   public @Nullable Network networkNamed(String name) {
-    return names.get(Name.of(Name.Kind.NETWORK, name)) instanceof NetworkId id ? network(id) : null;
+    return named(Name.of(Scope.DEFAULT, Name.Kind.NETWORK, name)) instanceof NetworkId id
+        ? network(id)
+        : null;
   }
 
   @Override
   public @Nullable Secret secretNamed(String name) {
-    return names.get(Name.of(Name.Kind.SECRET, name)) instanceof SecretId id ? secret(id) : null;
+    return named(Name.of(Scope.DEFAULT, Name.Kind.SECRET, name)) instanceof SecretId id
+        ? secret(id)
+        : null;
   }
 
   @Override
   public @Nullable Config configNamed(String name) {
-    return names.get(Name.of(Name.Kind.CONFIG, name)) instanceof ConfigId id ? config(id) : null;
+    return named(Name.of(Scope.DEFAULT, Name.Kind.CONFIG, name)) instanceof ConfigId id
+        ? config(id)
+        : null;
   }
 
   @Override
@@ -582,7 +651,7 @@ public final class StoreTransaction implements Transaction {
 
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
-    return volumes.claimed(source, slot);
+    return volumes.claimed(Scope.DEFAULT, source, slot);
   }
 
   @Override

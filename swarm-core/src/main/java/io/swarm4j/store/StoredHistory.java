@@ -1,6 +1,7 @@
 package io.swarm4j.store;
 
 import io.swarm4j.model.Internal;
+import io.swarm4j.model.Scope;
 import io.swarm4j.store.history.Chronicle;
 import java.time.Instant;
 import java.util.List;
@@ -12,12 +13,23 @@ public final class StoredHistory {
 
   /** The first revision to which one can go back from a state; its own if there is no history. */
   public static long since(View present) {
-    return Math.min(present.revision(), present.tables().chronicle().since());
+    long since = present.tables().chronicle().since();
+    if (present.confinement().isTenant()) {
+      Scope scope = present.scopeNamed(present.confinedTo());
+      since = scope == null ? present.revision() : Math.max(since, scope.generation());
+    }
+    return Math.min(present.revision(), since);
   }
 
   /** When that was; {@link Instant#MAX} if there is no history. */
   public static Instant sinceTime(View present) {
-    return present.tables().chronicle().sinceTime();
+    Instant since = present.tables().chronicle().sinceTime();
+    if (!present.confinement().isTenant()) {
+      return since;
+    }
+    Scope scope = present.scopeNamed(present.confinedTo());
+    Instant created = scope == null ? Instant.MAX : scope.meta().createdAt();
+    return created.isAfter(since) ? created : since;
   }
 
   /** About as many bytes as the history of a state takes up in a snapshot. */
@@ -32,11 +44,11 @@ public final class StoredHistory {
 
   /** A state with the history that a snapshot holds. */
   public static View restored(View state, List<byte[]> parts) {
-    return new View(state.tables().with(Chronicle.of(parts)));
+    return state.alike(new View(state.tables().with(Chronicle.of(parts))));
   }
 
   /** The same state without history. */
   public static View forgotten(View state) {
-    return new View(state.tables().with(Chronicle.EMPTY));
+    return state.alike(new View(state.tables().with(Chronicle.EMPTY)));
   }
 }

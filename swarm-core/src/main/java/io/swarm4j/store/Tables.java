@@ -26,7 +26,7 @@ import java.util.List;
  *
  * @param slots service -> slot -> ids of its tasks
  * @param onNode node -> ids of the tasks assigned to it
- * @param names kind and lower-case name -> id
+ * @param names scope, kind and lower-case name -> id
  * @param chronicle what led to this state
  */
 record Tables(
@@ -39,6 +39,7 @@ record Tables(
     PersistentMap<SecretId, Secret> secrets,
     PersistentMap<ConfigId, Config> configs,
     VolumeTable volumes,
+    ScopeTable scopes,
     PersistentMap<ServiceId, PersistentMap<SlotKey, List<TaskId>>> slots,
     PersistentMap<NodeId, PersistentSet<TaskId>> onNode,
     PersistentMap<Name, Id> names,
@@ -55,6 +56,7 @@ record Tables(
           PersistentMap.empty(),
           PersistentMap.empty(),
           VolumeTable.EMPTY,
+          ScopeTable.EMPTY,
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
@@ -72,6 +74,7 @@ record Tables(
         secrets,
         configs,
         volumes,
+        scopes,
         slots,
         onNode,
         names,
@@ -90,6 +93,7 @@ record Tables(
         PersistentMap.empty(),
         PersistentMap.empty(),
         volumes,
+        scopes,
         slots,
         onNode,
         names,
@@ -97,7 +101,7 @@ record Tables(
   }
 
   /** Key of the name index. */
-  record Name(Kind kind, String lowerCase) {
+  record Name(String scope, Kind kind, String lowerCase) {
 
     enum Kind {
       SERVICE,
@@ -106,8 +110,8 @@ record Tables(
       CONFIG
     }
 
-    static Name of(Kind kind, String name) {
-      return new Name(kind, name.toLowerCase(java.util.Locale.ROOT));
+    static Name of(String scope, Kind kind, String name) {
+      return new Name(scope, kind, name.toLowerCase(java.util.Locale.ROOT));
     }
 
     /**
@@ -116,7 +120,7 @@ record Tables(
      */
     @Override
     public int hashCode() {
-      return lowerCase.hashCode() * 31 + kind.ordinal();
+      return (scope.hashCode() * 31 + lowerCase.hashCode()) * 31 + kind.ordinal();
     }
   }
 }

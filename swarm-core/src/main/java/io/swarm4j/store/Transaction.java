@@ -11,6 +11,12 @@ import java.time.Instant;
  */
 public interface Transaction extends State {
 
+  /** The same for writing: what is created belongs to the scope, and nothing else can change. */
+  @Override
+  default Transaction in(String scope) {
+    return this;
+  }
+
   /** The time that is stamped on all objects of this transaction. */
   Instant now();
 

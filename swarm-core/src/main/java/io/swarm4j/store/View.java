@@ -8,6 +8,8 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretId;
 import io.swarm4j.model.Service;
@@ -33,9 +35,54 @@ public final class View implements State {
   public static final View EMPTY = new View(Tables.EMPTY);
 
   private final Tables tables;
+  private final Confinement rule;
+  private final View whole;
 
   View(Tables tables) {
     this.tables = tables;
+    this.rule = Confinement.NONE;
+    this.whole = this;
+  }
+
+  private View(View whole, Confinement rule) {
+    this.tables = whole.tables;
+    this.rule = rule;
+    this.whole = whole;
+  }
+
+  @Override
+  public View in(String scope) {
+    if (!rule.isNone() && scope.equals(rule.scope())) {
+      return this;
+    }
+    return new View(rule.isTenant() ? EMPTY : whole, Confinement.to(scope));
+  }
+
+  @Override
+  public String confinedTo() {
+    return rule.scope();
+  }
+
+  View whole() {
+    return whole;
+  }
+
+  Confinement confinement() {
+    return rule;
+  }
+
+  boolean hasScopes() {
+    return !tables.scopes().isEmpty();
+  }
+
+  /** Another state, confined as this one is. */
+  View alike(View other) {
+    return rule.isNone() ? other : new View(other.whole, rule);
+  }
+
+  /** Whether lists have to leave something out. */
+  private boolean hides() {
+    return rule.isTenant() || (!rule.isNone() && hasScopes());
   }
 
   /**
@@ -52,13 +99,14 @@ public final class View implements State {
   public View after(LogEntry entry) {
     StoreTransaction tx = new StoreTransaction(this, entry.at(), Integer.MAX_VALUE);
     tx.replay(entry);
-    return tx.result(tx.netChanges(), entry.authors());
+    return alike(tx.result(tx.netChanges(), entry.authors()));
   }
 
   /** All objects of this state, for writing snapshots; those that others refer to come first. */
   public Iterable<StoreObject> objects() {
     List<StoreObject> all = new ArrayList<>(taskCount() + 64);
     all.add(cluster());
+    all.addAll(scopes());
     all.addAll(nodes());
     all.addAll(networks());
     all.addAll(secrets());
@@ -103,56 +151,58 @@ public final class View implements State {
    */
   public View referencesOnly() {
     Tables none = Tables.EMPTY;
-    return new View(
-        new Tables(
-            revision(),
-            none.cluster(),
-            none.tasks(),
-            none.services(),
-            none.nodes(),
-            tables.networks(),
-            tables.secrets(),
-            tables.configs(),
-            none.volumes(),
-            none.slots(),
-            none.onNode(),
-            none.names(),
-            none.chronicle()));
+    return alike(
+        new View(
+            new Tables(
+                revision(),
+                none.cluster(),
+                none.tasks(),
+                none.services(),
+                none.nodes(),
+                tables.networks(),
+                tables.secrets(),
+                tables.configs(),
+                none.volumes(),
+                tables.scopes(),
+                none.slots(),
+                none.onNode(),
+                none.names(),
+                none.chronicle())));
   }
 
   @Override
   public Cluster cluster() {
-    return tables.cluster();
+    return rule.cluster(tables.cluster());
   }
 
   @Override
   public @Nullable Task task(TaskId id) {
-    return tables.tasks().get(id);
+    return rule.own(tables.tasks().get(id));
   }
 
   @Override
   public @Nullable Service service(ServiceId id) {
-    return tables.services().get(id);
+    return rule.own(tables.services().get(id));
   }
 
   @Override
   public @Nullable Node node(NodeId id) {
-    return tables.nodes().get(id);
+    return rule.own(tables.nodes().get(id));
   }
 
   @Override
   public @Nullable Network network(NetworkId id) {
-    return tables.networks().get(id);
+    return rule.own(tables.networks().get(id));
   }
 
   @Override
   public @Nullable Secret secret(SecretId id) {
-    return tables.secrets().get(id);
+    return rule.own(tables.secrets().get(id));
   }
 
   @Override
   public @Nullable Config config(ConfigId id) {
-    return tables.configs().get(id);
+    return rule.own(tables.configs().get(id));
   }
 
   @Override
@@ -176,62 +226,77 @@ public final class View implements State {
   }
 
   private @Nullable Id named(Name.Kind kind, String name) {
-    return tables.names().get(Name.of(kind, name));
+    return tables.names().get(Name.of(rule.scope(), kind, name));
   }
 
   @Override
   public List<Service> services() {
-    return listed(tables.services());
+    return owned(Service.class, tables.services());
   }
 
   @Override
   public List<Node> nodes() {
-    return listed(tables.nodes());
+    return rule.own(listed(tables.nodes()));
   }
 
   @Override
   public List<Network> networks() {
-    return listed(tables.networks());
+    return owned(Network.class, tables.networks());
   }
 
   @Override
   public List<Secret> secrets() {
-    return listed(tables.secrets());
+    return owned(Secret.class, tables.secrets());
   }
 
   @Override
   public List<Config> configs() {
-    return listed(tables.configs());
+    return owned(Config.class, tables.configs());
+  }
+
+  @Override
+  public @Nullable Scope scope(ScopeId id) {
+    return rule.own(tables.scopes().byId().get(id));
+  }
+
+  @Override
+  public @Nullable Scope scopeNamed(String name) {
+    return rule.own(tables.scopes().byName().get(name));
+  }
+
+  @Override
+  public List<Scope> scopes() {
+    return rule.scopes(tables.scopes());
   }
 
   @Override
   public @Nullable Volume volume(VolumeId id) {
-    return tables.volumes().byId().get(id);
+    return rule.own(tables.volumes().byId().get(id));
   }
 
   @Override
   public List<Volume> volumes() {
-    return listed(tables.volumes().byId());
+    return owned(Volume.class, tables.volumes().byId());
   }
 
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
-    return tables.volumes().claimed(source, slot);
+    return tables.volumes().claimed(rule.scope(), source, slot);
   }
 
   @Override
   public List<Task> tasks() {
-    return listed(tables.tasks());
+    return hides() ? Confinement.tasks(this) : listed(tables.tasks());
   }
 
   @Override
   public int taskCount() {
-    return tables.tasks().size();
+    return hides() ? tasks().size() : tables.tasks().size();
   }
 
   @Override
   public List<Task> tasksOf(ServiceId service) {
-    PersistentMap<SlotKey, List<TaskId>> slots = tables.slots().get(service);
+    PersistentMap<SlotKey, List<TaskId>> slots = slots(service);
     List<Task> found = new ArrayList<>(slots == null ? 0 : slots.size());
     if (slots != null) {
       slots.forEach((slot, ids) -> addTasks(ids, found));
@@ -241,7 +306,7 @@ public final class View implements State {
 
   @Override
   public List<Task> tasksIn(ServiceId service, SlotKey slot) {
-    PersistentMap<SlotKey, List<TaskId>> slots = tables.slots().get(service);
+    PersistentMap<SlotKey, List<TaskId>> slots = slots(service);
     List<TaskId> ids = slots == null ? null : slots.get(slot);
     List<Task> found = new ArrayList<>(ids == null ? 0 : ids.size());
     if (ids != null) {
@@ -252,7 +317,7 @@ public final class View implements State {
 
   @Override
   public List<SlotKey> slotsOf(ServiceId service) {
-    PersistentMap<SlotKey, List<TaskId>> slots = tables.slots().get(service);
+    PersistentMap<SlotKey, List<TaskId>> slots = slots(service);
     List<SlotKey> keys = new ArrayList<>(slots == null ? 0 : slots.size());
     if (slots != null) {
       slots.keys().forEach(keys::add);
@@ -267,12 +332,20 @@ public final class View implements State {
     if (ids != null) {
       addTasks(ids, found);
     }
-    return found;
+    return hides() ? rule.own(found) : found;
+  }
+
+  private @Nullable PersistentMap<SlotKey, List<TaskId>> slots(ServiceId service) {
+    return hides() && service(service) == null ? null : tables.slots().get(service);
+  }
+
+  private <T extends StoreObject> List<T> owned(Class<T> type, PersistentMap<?, T> table) {
+    return rule.owned(type, tables.scopes(), whole, () -> listed(table));
   }
 
   private void addTasks(Iterable<TaskId> ids, List<Task> target) {
     for (TaskId id : ids) {
-      Task task = task(id);
+      Task task = tables.tasks().get(id);
       if (task == null) {
         throw new IllegalStateException("an index names task " + id + ", which does not exist");
       }
@@ -291,7 +364,7 @@ public final class View implements State {
     return "View[revision "
         + revision()
         + ", "
-        + tables.services().size()
+        + (hides() ? services().size() : tables.services().size())
         + " services, "
         + taskCount()
         + " tasks]";

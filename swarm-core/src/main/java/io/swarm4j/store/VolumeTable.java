@@ -13,16 +13,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The volumes of one state, with an index of their claims. Immutable.
  *
- * @param byClaim source and slot -> ids of the volumes with such a claim, in ascending order
+ * @param byClaim scope, source and slot -> ids of the volumes with such a claim, in ascending order
  */
 record VolumeTable(
     PersistentMap<VolumeId, Volume> byId, PersistentMap<Key, List<VolumeId>> byClaim) {
   static final VolumeTable EMPTY = new VolumeTable(PersistentMap.empty(), PersistentMap.empty());
 
-  record Key(String source, SlotKey slot) {}
+  record Key(String scope, String source, SlotKey slot) {}
 
-  List<Volume> claimed(String source, SlotKey slot) {
-    return ids(byClaim, new Key(source, slot)).stream()
+  List<Volume> claimed(String scope, String source, SlotKey slot) {
+    return ids(byClaim, new Key(scope, source, slot)).stream()
         .map(id -> Objects.requireNonNull(byId.get(id)))
         .toList();
   }
@@ -61,7 +61,9 @@ record VolumeTable(
   private static Set<Key> keys(@Nullable Volume volume) {
     Set<Key> keys = new HashSet<>();
     if (volume != null) {
-      volume.claims().forEach(claim -> keys.add(new Key(claim.source(), claim.slot())));
+      volume
+          .claims()
+          .forEach(claim -> keys.add(new Key(volume.scope(), claim.source(), claim.slot())));
     }
     return keys;
   }

@@ -4,6 +4,7 @@ import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ConfigId;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.SecretId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
@@ -37,6 +38,10 @@ public final class Ids {
 
   public NodeId node() {
     return new NodeId(chance.nextLong(), chance.nextLong());
+  }
+
+  public ScopeId scope() {
+    return new ScopeId(chance.nextLong(), chance.nextLong());
   }
 
   public SecretId secret() {

@@ -290,7 +290,8 @@ final class KernelPlaneSession {
                   service.name(),
                   hostname,
                   new InetSocketAddress(at.toInetAddress(), port.port()),
-                  "another program of the host listens there"));
+                  "another program of the host listens there",
+                  service.scope()));
         }
       }
     }
@@ -301,7 +302,8 @@ final class KernelPlaneSession {
               service == null ? "" : service.name(),
               hostname,
               InetSocketAddress.createUnresolved(asked.name(), asked.port()),
-              "no interface of that name"));
+              "no interface of that name",
+              service == null ? "" : service.scope()));
     }
     return found;
   }

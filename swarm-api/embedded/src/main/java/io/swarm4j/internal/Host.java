@@ -9,6 +9,9 @@ import io.swarm4j.internal.api.UpdateCall;
 import io.swarm4j.internal.api.Watches;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.State;
@@ -27,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The context of the facade's implementations: their access to the state, the nodes and the data
- * plane, and the threads on which users are called. Thread-safe.
+ * plane, and the threads on which users are called. A host reaches all scopes, unless {@link #in}
+ * has confined it. Thread-safe.
  */
 public final class Host implements AutoCloseable {
 
@@ -46,6 +50,13 @@ public final class Host implements AutoCloseable {
   private final NodeAccess nodes;
   private final NetworkAccess network;
   private final Map<String, List<String>> stackWarnings = new ConcurrentHashMap<>();
+  private final Host whole;
+  private final String scope;
+  private final @Nullable ScopeId scopeId;
+  private final Host defaultScope;
+
+  /** The hosts of named scopes that were asked for; in the whole host only. */
+  private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 
   /** Runs its own watchers and timers on {@code watchLoop}, which it does not close. */
   public Host(
@@ -71,6 +82,83 @@ public final class Host implements AutoCloseable {
             options.access(),
             options.audit());
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
+    this.whole = this;
+    this.scope = Scope.DEFAULT;
+    this.scopeId = null;
+    this.defaultScope = new Host(this, Scope.DEFAULT, null);
+  }
+
+  private Host(Host whole, String scope, @Nullable ScopeId id) {
+    this.options = whole.options;
+    this.placement = whole.placement;
+    this.waiting = whole.waiting;
+    this.state = new ScopedAccess.ToState(whole.state, scope, id);
+    this.nodes = id == null ? whole.nodes : new ScopedAccess.ToNodes(whole.nodes);
+    this.network = id == null ? whole.network : new ScopedAccess.ToNetwork(whole.network, state);
+    this.taskAccess = new TaskAccess(whole.taskAccess, state);
+    this.watches = new Watches(whole.watches, state);
+    this.whole = whole;
+    this.scope = scope;
+    this.scopeId = id;
+    this.defaultScope = this;
+  }
+
+  /** The host of a named scope. */
+  public Host in(Scope named) {
+    requireOperator("other scopes");
+    Map<ScopeId, Host> hosts = whole.tenants;
+    Host host = hosts.get(named.id());
+    if (host != null) {
+      return host;
+    }
+    View view = whole.known();
+    hosts.keySet().removeIf(id -> view.scope(id) == null);
+    return hosts.computeIfAbsent(named.id(), id -> new Host(whole, named.name(), id));
+  }
+
+  /** The host of the default scope. */
+  public Host inDefaultScope() {
+    requireOperator("other scopes");
+    return defaultScope;
+  }
+
+  /** This host if it is confined, else that of the default scope. */
+  public Host confined() {
+    return defaultScope;
+  }
+
+  /** The host that reaches all scopes. What it shows of others must not reach a tenant. */
+  public Host whole() {
+    return whole;
+  }
+
+  /** The scope in which names are resolved; empty for the default scope. */
+  public String scope() {
+    return scope;
+  }
+
+  /** Null unless it is confined to a named scope. */
+  public @Nullable ScopeId scopeId() {
+    return scopeId;
+  }
+
+  /** Whether it is confined to a named scope. */
+  public boolean isTenant() {
+    return scopeId != null;
+  }
+
+  /**
+   * The host that reaches all scopes, for what only the operator may do.
+   *
+   * @param what is asked for, such as {@code nodes}
+   * @throws PermissionDeniedException if this is the host of a tenant
+   */
+  public Host requireOperator(String what) {
+    if (isTenant()) {
+      throw new PermissionDeniedException(
+          "scope " + scope + " has no access to " + what + "; ask the operator of the swarm");
+    }
+    return whole;
   }
 
   public StateAccess state() {
@@ -137,6 +225,7 @@ public final class Host implements AutoCloseable {
   public List<PortProblem> portProblems(Service service) {
     return network.portProblems().stream()
         .filter(problem -> problem.service().equals(service.name()))
+        .filter(problem -> problem.scope().equals(service.scope()))
         .toList();
   }
 
@@ -157,7 +246,9 @@ public final class Host implements AutoCloseable {
    * @param limit longest grace period of a task
    */
   public void close(Duration limit) {
-    nodes.close(this, limit);
+    if (whole == this) { // a confined host owns nothing
+      nodes.close(this, limit);
+    }
   }
 
   /** Fails all waits and ends the facade's own threads. */

@@ -1,5 +1,6 @@
 package io.swarm4j.store.codec;
 
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.SwarmException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
@@ -135,6 +136,9 @@ final class CodecFactory {
     }
     if (type == double.class) {
       return new Component.OfDouble(name, accessor);
+    }
+    if (owner == Meta.class && name.equals("scope")) {
+      return new Component.OfReference(name, accessor, new ScopeNameCodec());
     }
     ValueCodec codec = codec(declared.getGenericType(), owner.getName() + "." + name);
     return new Component.OfReference(name, accessor, codec);

@@ -186,7 +186,7 @@ sealed interface TaskUndo {
       Takeover takeover = task.takeover();
       return new Task(
           id,
-          new Meta(0, createdAt, at),
+          new Meta(0, createdAt, at, task.scope()),
           task.serviceId(),
           task.specVersion(),
           slot,

@@ -322,18 +322,17 @@ public final class FrontendPlan {
     Map<String, String> nodes = new HashMap<>();
     view.nodes()
         .forEach(node -> nodes.merge(node.status().address(), node.hostname(), (one, other) -> ""));
-    Map<String, String> services = new HashMap<>();
+    Map<String, @Nullable Service> services = new HashMap<>();
     List<ClosedPort> problems = new ArrayList<>();
     for (ServiceFrontend place : endpoints.frontends()) {
       Service service = view.service(place.service());
-      String name = service == null ? "" : service.name();
-      services.put(place.id(), name);
+      services.put(place.id(), service);
       if (place.protocol() == PortSpec.Protocol.SCTP
           && (place.kind() == ServiceFrontend.Kind.PUBLISHED
               || place.kind() == ServiceFrontend.Kind.HOST)) {
         problems.add(
-            new ClosedPort(
-                name,
+            closed(
+                service,
                 "",
                 socket(LOCALHOST, place.port()),
                 "SCTP needs the kernel's data plane, with containers"));
@@ -341,23 +340,23 @@ public final class FrontendPlan {
       for (String bind : place.bind()) {
         if (BindAddresses.of(bind, BindAddresses::ofThisMachine).isEmpty()) {
           InetSocketAddress nowhere = InetSocketAddress.createUnresolved(bind, place.port());
-          problems.add(new ClosedPort(name, "", nowhere, "no interface of that name"));
+          problems.add(closed(service, "", nowhere, "no interface of that name"));
         }
       }
     }
     for (BindFailure failure : failures) {
       String host = failure.address().getAddress().getHostAddress();
       problems.add(
-          new ClosedPort(
-              services.getOrDefault(failure.frontend().replaceAll("@.*", ""), ""),
+          closed(
+              services.get(failure.frontend().replaceAll("@.*", "")),
               nodes.getOrDefault(host, ""),
               failure.address(),
               String.valueOf(failure.cause().getMessage())));
     }
     for (ServiceFrontend place : unreached) {
       problems.add(
-          new ClosedPort(
-              services.getOrDefault(place.id(), ""),
+          closed(
+              services.get(place.id()),
               "",
               socket(LOCALHOST, place.port()),
               "in user space datagrams stay on their machine, and the tasks run on others: run one"
@@ -367,8 +366,8 @@ public final class FrontendPlan {
       Node node = place.node() == null ? null : view.node(place.node());
       if (node != null) {
         problems.add(
-            new ClosedPort(
-                services.getOrDefault(place.id(), ""),
+            closed(
+                services.get(place.id()),
                 node.hostname(),
                 socket(node.status().address(), place.port()),
                 "another node of the same address has that port; publish it in mode ingress, or"
@@ -377,6 +376,13 @@ public final class FrontendPlan {
       }
     }
     return problems;
+  }
+
+  private static ClosedPort closed(
+      @Nullable Service service, String node, InetSocketAddress address, String cause) {
+    return service == null
+        ? new ClosedPort("", node, address, cause)
+        : new ClosedPort(service.name(), node, address, cause, service.scope());
   }
 
   /** What of a plan is not as it runs. */

@@ -3,6 +3,7 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
@@ -22,12 +23,16 @@ public final class Readmission {
   /**
    * Judges a change.
    *
-   * @param state the newest state, without the change
+   * @param whole the newest state, without the change
    * @param made the object as the request left it
    * @return false as well where only the request itself can tell: it has to run again, and fails
    *     with its own reason if it must
    */
-  public static boolean holds(State state, StoreObject made) {
+  public static boolean holds(State whole, StoreObject made) {
+    if (made instanceof Scope scope) {
+      return whole.scope(scope.id()) != null || whole.scopeNamed(scope.name()) == null;
+    }
+    State state = whole.in(made.scope());
     StoreObject present = state.object(made.id());
     try {
       if (made instanceof Service service) {

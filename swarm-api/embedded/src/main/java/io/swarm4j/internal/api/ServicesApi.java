@@ -26,6 +26,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Actor;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -335,7 +336,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   public URI uri(String service, int port) {
     View view = host.view();
     return new PublishedPorts(
-            view, Lookup.serviceOfAnyStack(view, service), host.nodes().nodeAddresses().keySet())
+            Confinement.whole(view),
+            Lookup.serviceOfAnyStack(view, service),
+            host.nodes().nodeAddresses().keySet())
         .uri(port);
   }
 

@@ -5,6 +5,7 @@ import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.CallbackExecutor;
+import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
@@ -33,7 +34,8 @@ public final class TaskAccess implements AutoCloseable {
   private final CallbackExecutor callbacks;
   private final LogBroker broker;
   private final TaskConsole console;
-  private final Set<QueuedLogs> readings = ConcurrentHashMap.newKeySet();
+  private final NodeStreams streams;
+  private final Set<QueuedLogs> readings;
 
   public TaskAccess(
       String name,
@@ -44,6 +46,8 @@ public final class TaskAccess implements AutoCloseable {
       AccessPolicy policy,
       AuditTrail audit) {
     this.waiting = waiting;
+    this.streams = streams;
+    this.readings = ConcurrentHashMap.newKeySet();
     Time time = waiting.time();
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =
@@ -55,6 +59,20 @@ public final class TaskAccess implements AutoCloseable {
     this.callbacks = new CallbackExecutor(work, loop);
     this.broker = new LogBroker(loop, streams, views, changes);
     this.console = new TaskConsole(streams, time::now, threads, policy, audit);
+  }
+
+  /** The ways into the tasks that {@code state} shows, on the threads of {@code whole}. */
+  public TaskAccess(TaskAccess whole, StateAccess state) {
+    this.waiting = whole.waiting;
+    this.streams = whole.streams;
+    this.readings = whole.readings;
+    this.loop = whole.loop;
+    this.work = whole.work;
+    this.threads = whole.threads;
+    this.results = whole.results;
+    this.callbacks = whole.callbacks;
+    this.broker = new LogBroker(loop, streams, state::known, state::feed);
+    this.console = whole.console;
   }
 
   public CallbackExecutor results() {

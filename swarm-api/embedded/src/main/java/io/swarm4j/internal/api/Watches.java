@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -31,8 +32,8 @@ public final class Watches {
   private final Waiting waiting;
   private final CallbackExecutor results;
   private final Executor callbacks;
-  private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
-  private volatile boolean closed;
+  private final Set<CompletableFuture<?>> waits;
+  private final AtomicBoolean closed;
 
   /** Runs its timers on {@code loop}, and code of users on the threads of {@code access}. */
   public Watches(StateAccess state, Loop loop, Waiting waiting, TaskAccess access) {
@@ -41,6 +42,19 @@ public final class Watches {
     this.waiting = waiting;
     this.results = access.results();
     this.callbacks = waiting.time() instanceof VirtualTime ? loop : access.callbacks();
+    this.waits = ConcurrentHashMap.newKeySet();
+    this.closed = new AtomicBoolean();
+  }
+
+  /** The watches of a part of the state, which are closed with {@code whole}. */
+  public Watches(Watches whole, StateAccess state) {
+    this.state = state;
+    this.loop = whole.loop;
+    this.waiting = whole.waiting;
+    this.results = whole.results;
+    this.callbacks = whole.callbacks;
+    this.waits = whole.waits;
+    this.closed = whole.closed;
   }
 
   /** Where listeners and conditions of users are called: each call may block. */
@@ -90,7 +104,7 @@ public final class Watches {
   public void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
     wait.whenComplete((value, failure) -> waits.remove(wait));
-    if (closed) {
+    if (closed.get()) {
       giveUp(wait);
     }
   }
@@ -101,14 +115,14 @@ public final class Watches {
    * @throws UnavailableException if the swarm is closed
    */
   public void requireOpen() {
-    if (closed) {
+    if (closed.get()) {
       throw new UnavailableException(Host.CLOSED);
     }
   }
 
   /** Fails present and future waits. */
   public void close() {
-    closed = true;
+    closed.set(true);
     waits.forEach(Watches::giveUp);
   }
 

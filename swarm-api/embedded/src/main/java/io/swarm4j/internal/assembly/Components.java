@@ -75,6 +75,7 @@ public final class Components {
         new GuestTasks(),
         new Rebalancer(restarts, placement),
         new Preemption(restarts, scheduler::findVictims),
-        new TaskReaper());
+        new TaskReaper(),
+        new ScopeReaper());
   }
 }

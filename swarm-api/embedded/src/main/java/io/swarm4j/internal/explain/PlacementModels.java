@@ -1,11 +1,13 @@
 package io.swarm4j.internal.explain;
 
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Task;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.scheduler.PlacementEngine;
 import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.lang.ref.SoftReference;
 import java.time.Instant;
@@ -38,7 +40,11 @@ public final class PlacementModels {
   }
 
   /** Asks all filters about all nodes for a task. */
-  public Explanation explain(Task task, View view, Instant now) {
+  public Explanation explain(Task task, View seen, Instant now) {
+    if (seen.service(task.serviceId()) == null) {
+      throw NotFoundException.of("task", task.id().toString());
+    }
+    View view = Confinement.whole(seen);
     Model model = model(view);
     synchronized (model) {
       if (model.engine == null) {
@@ -49,7 +55,8 @@ public final class PlacementModels {
   }
 
   /** The processors and memory that the tasks on a node reserve. */
-  Resources reserved(NodeId node, View view) {
+  Resources reserved(NodeId node, View seen) {
+    View view = Confinement.whole(seen);
     Model model = model(view);
     synchronized (model) {
       return model.reserved.computeIfAbsent(node, any -> sum(node, view));

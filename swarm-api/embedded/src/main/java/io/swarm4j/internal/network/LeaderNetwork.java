@@ -243,7 +243,8 @@ public final class LeaderNetwork extends UserSpaceNetwork {
                     InetSocketAddress.createUnresolved("127.0.0.1", place.port()),
                     "nodes that are processes of one machine need loopback addresses of their own,"
                         + " which Linux has after 'ip address add 127.0.0.1/8 dev lo'; found a new"
-                        + " swarm then, or start its nodes in one JVM"))
+                        + " swarm then, or start its nodes in one JVM",
+                    Objects.requireNonNull(view.service(place.service())).scope()))
         .toList();
   }
 }

@@ -62,7 +62,10 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
     return plane == null
         ? otherwise().portProblems()
         : plane.closedPorts().stream()
-            .map(port -> new PortProblem(port.service(), port.node(), port.address(), port.cause()))
+            .map(
+                port ->
+                    new PortProblem(
+                        port.service(), port.node(), port.address(), port.cause(), port.scope()))
             .toList();
   }
 }

@@ -32,6 +32,7 @@ import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
@@ -92,7 +93,7 @@ public final class DryRun implements AutoCloseable {
     this.placement = new PlacementModels(options.placement());
     time = new VirtualTime(start.revision(), options.time().now());
     loop = time.newLoop("plan");
-    store = new Store(loop, MemoryLog.startingAt(start));
+    store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
     components.add(new IdealNodes());
@@ -121,7 +122,7 @@ public final class DryRun implements AutoCloseable {
    * @throws RuntimeException what the change is refused with
    */
   public ServicePlan plan(BiFunction<Transaction, Ids, Service> change) {
-    Service stored = submit(tx -> change.apply(tx, control.ids()));
+    Service stored = submit(tx -> change.apply(tx.in(start.confinedTo()), control.ids()));
     time.runUntil(() -> present().judge(stored.id()) != null, HORIZON);
     return result(stored.id());
   }
@@ -213,7 +214,11 @@ public final class DryRun implements AutoCloseable {
   /** What is there, as if it had been for a moment: nothing that is planned fails. */
   private Convergences present() {
     return new Convergences(
-        store.view(), List.of(), placement, time.now().plus(Tally.MOMENT), Duration.ZERO);
+        store.view().in(start.confinedTo()),
+        List.of(),
+        placement,
+        time.now().plus(Tally.MOMENT),
+        Duration.ZERO);
   }
 
   private ServicePlan result(ServiceId id) {

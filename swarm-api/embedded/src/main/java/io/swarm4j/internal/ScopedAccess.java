@@ -1,0 +1,173 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.PortProblem;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.State;
+import io.swarm4j.store.StoreCounts;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Ids;
+import java.net.InetSocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The accesses of a {@link Host} that is confined to a scope. What they do not pass on is closed.
+ */
+final class ScopedAccess {
+  private ScopedAccess() {}
+
+  /**
+   * Reads, writes and watches of one scope.
+   *
+   * @param id null for the default scope
+   */
+  record ToState(StateAccess whole, String name, @Nullable ScopeId id) implements StateAccess {
+
+    @Override
+    public Manager manager() {
+      if (id != null) {
+        throw new PermissionDeniedException("scope " + name + " has no access to the managers");
+      }
+      return whole.manager();
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+      return whole.submit(tx -> request.apply(existing(tx).in(name)));
+    }
+
+    /** Does not fail once the scope is gone, so that waits and streams see its objects go. */
+    @Override
+    public View known() {
+      return Confinement.of(whole.known(), id);
+    }
+
+    @Override
+    public View view() {
+      return existing(whole.view()).in(name);
+    }
+
+    private <S extends State> S existing(S state) {
+      if (id != null) {
+        Scope scope = state.scope(id);
+        if (scope == null || scope.isRemoved()) {
+          throw new NotFoundException("scope " + name + " was removed");
+        }
+      }
+      return state;
+    }
+
+    @Override
+    public CompletionStage<?> caughtUp() {
+      return whole.caughtUp();
+    }
+
+    @Override
+    public boolean isLed() {
+      return whole.isLed();
+    }
+
+    @Override
+    public boolean isLeading() {
+      return whole.isLeading();
+    }
+
+    @Override
+    public StoreCounts counts() {
+      return id == null ? whole.counts() : StateAccess.super.counts();
+    }
+
+    @Override
+    public Ids ids() {
+      return whole.ids();
+    }
+
+    @Override
+    public ChangeFeed feed() {
+      return whole.feed().in(id);
+    }
+
+    @Override
+    public AutoCloseable watch(
+        long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
+      return whole.watch(after, all -> true, executor, Confinement.of(listener, filter, id));
+    }
+
+    @Override
+    public AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
+      return whole.follow(after, executor, Confinement.of(listener, all -> true, id));
+    }
+  }
+
+  /** A tenant's access to the nodes: the streams of tasks that it has found in its state. */
+  record ToNodes(NodeAccess whole) implements NodeAccess {
+    @Override
+    public NodeStreams streams() {
+      return whole.streams();
+    }
+
+    @Override
+    public Map<NodeId, Runtime> runtimes() {
+      return Map.of();
+    }
+
+    @Override
+    public List<Fault> unanswerable(State state, ContainerSpec spec) {
+      return whole.unanswerable(Confinement.whole(state), spec);
+    }
+
+    @Override
+    public Map<String, String> nodeAddresses() {
+      return whole.nodeAddresses();
+    }
+  }
+
+  /** A tenant's access to the data plane. */
+  record ToNetwork(NetworkAccess whole, StateAccess state) implements NetworkAccess {
+    @Override
+    public CompletionStage<@Nullable Void> inForce(long revision) {
+      return whole.inForce(revision);
+    }
+
+    @Override
+    public NetworkSurroundings surroundings(State confined) {
+      return whole.surroundings(Confinement.whole(confined));
+    }
+
+    @Override
+    public List<PortProblem> portProblems() {
+      return whole.portProblems().stream()
+          .filter(problem -> problem.scope().equals(state.known().confinedTo()))
+          .toList();
+    }
+
+    @Override
+    public Map<NetworkId, InetSocketAddress> nameServers() {
+      View view = state.known();
+      Map<NetworkId, InetSocketAddress> own = new LinkedHashMap<>(whole.nameServers());
+      own.keySet().removeIf(network -> view.network(network) == null);
+      return own;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Scopes;
+import io.swarm4j.Swarm;
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.store.State;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link Scopes} as transactions on the leader.
+ *
+ * @param host not confined
+ * @param facade makes the API on a confined host
+ */
+public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scopes {
+
+  @Override
+  public Swarm create(String name, ScopeQuota quota) {
+    return host.join(createAsync(name, quota));
+  }
+
+  @Override
+  public CompletionStage<Swarm> createAsync(String name, ScopeQuota quota) {
+    Objects.requireNonNull(quota, "quota");
+    CompletionStage<Scope> created =
+        host.submit(
+            tx -> {
+              Scope scope =
+                  new Scope(host.ids().scope(), Meta.NEW, name, quota, tx.revision(), null);
+              requireFree(tx, name);
+              return tx.put(scope);
+            });
+    return host.forUsers(created.thenApply(scope -> facade.apply(host.in(scope))));
+  }
+
+  private static void requireFree(State state, String name) {
+    Scope taken = state.scopeNamed(name);
+    if (taken != null) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          taken.isRemoved()
+              ? "scope " + name + " is still being removed; try again when its tasks have ended"
+              : "scope " + name + " already exists; open it, or choose another name");
+    }
+  }
+
+  @Override
+  public Swarm open(String name) {
+    return facade.apply(name.isEmpty() ? host.inDefaultScope() : host.in(live(host.view(), name)));
+  }
+
+  @Override
+  public Swarm open(ScopeId id) {
+    Scope scope = host.view().scope(id);
+    if (scope == null || scope.isRemoved()) {
+      throw NotFoundException.of("scope", id.toString());
+    }
+    return facade.apply(host.in(scope));
+  }
+
+  @Override
+  public Scope get(String name) {
+    return named(host.view(), name);
+  }
+
+  private static Scope named(State state, String name) {
+    Scope scope = state.scopeNamed(Objects.requireNonNull(name, "name"));
+    if (scope == null) {
+      throw name.isEmpty()
+          ? new NotFoundException("the default scope has no record and no quota; name another")
+          : NotFoundException.of("scope", name);
+    }
+    return scope;
+  }
+
+  private static Scope live(State state, String name) {
+    Scope scope = named(state, name);
+    if (scope.isRemoved()) {
+      throw new NotFoundException("scope " + name + " is being removed");
+    }
+    return scope;
+  }
+
+  @Override
+  public List<Scope> list() {
+    return host.view().scopes().stream().sorted(Comparator.comparing(Scope::name)).toList();
+  }
+
+  @Override
+  public Scope update(String name, ScopeQuota quota) {
+    return host.join(updateAsync(name, quota));
+  }
+
+  @Override
+  public CompletionStage<Scope> updateAsync(String name, ScopeQuota quota) {
+    Objects.requireNonNull(quota, "quota");
+    return host.submit(tx -> tx.put(live(tx, name).withQuota(quota)));
+  }
+
+  @Override
+  public void remove(String name) {
+    host.join(removeAsync(name));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> removeAsync(String name) {
+    return host.submit(
+        tx -> {
+          Scope scope = named(tx, name);
+          if (!scope.isRemoved()) {
+            tx.put(scope.withRemoved(tx.now()));
+          }
+          return null;
+        });
+  }
+}

@@ -1,0 +1,73 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.Transaction;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Empties scopes that were removed: it removes their services, deletes all else once the last task
+ * has ended, and then the scope itself.
+ */
+final class ScopeReaper implements Reconciler {
+  private final Set<String> removed = new LinkedHashSet<>();
+
+  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  private Control control;
+
+  @Override
+  public void begin(Control newControl, Transaction tx) {
+    control = newControl;
+    tx.scopes().stream().filter(Scope::isRemoved).forEach(scope -> removed.add(scope.name()));
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    for (Change change : changes) {
+      if (change.after() instanceof Scope scope && scope.isRemoved()) {
+        removed.add(scope.name());
+      }
+    }
+    removed.removeIf(name -> isReaped(tx, name));
+    if (!removed.isEmpty() && tx.isFull()) {
+      control.again();
+    }
+  }
+
+  /** Takes the next step; returns whether the scope is gone. */
+  private static boolean isReaped(Transaction tx, String name) {
+    Scope scope = tx.scopeNamed(name);
+    if (scope == null || !scope.isRemoved()) {
+      return true;
+    }
+    List<Service> services = tx.in(name).services();
+    for (Service service : services) {
+      if (!service.isRemoved() && !tx.isFull()) {
+        tx.put(service.withRemoved(tx.now()));
+      }
+    }
+    if (!services.isEmpty()) {
+      return false; // its tasks still need their networks and secrets
+    }
+    for (StoreObject object : Confinement.members(tx, name)) {
+      if (tx.isFull()) {
+        return false;
+      }
+      tx.delete(object.id());
+    }
+    tx.delete(scope.id());
+    return true;
+  }
+
+  @Override
+  public void end() {
+    removed.clear();
+  }
+}

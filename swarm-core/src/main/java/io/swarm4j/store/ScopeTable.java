@@ -1,0 +1,82 @@
+package io.swarm4j.store;
+
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The scopes of one state, with an index of what they have. The default scope is not indexed, and
+ * tasks are found through their services. Immutable.
+ *
+ * @param members name of a scope -> simple name of a type -> ids of such objects in that scope
+ */
+record ScopeTable(
+    PersistentMap<ScopeId, Scope> byId,
+    PersistentMap<String, Scope> byName,
+    PersistentMap<String, PersistentMap<String, PersistentSet<Id>>> members) {
+  static final ScopeTable EMPTY =
+      new ScopeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+
+  /** Whether everything belongs to the default scope. */
+  boolean isEmpty() {
+    return byId.isEmpty() && members.isEmpty();
+  }
+
+  /** The table after a change of any object. */
+  ScopeTable after(Change change) {
+    StoreObject object = change.latest();
+    if (object instanceof Task) {
+      return this;
+    } else if (object instanceof Scope scope) {
+      return change.after() == null
+          ? new ScopeTable(byId.remove(scope.id()), byName.remove(scope.name()), members)
+          : new ScopeTable(byId.put(scope.id(), scope), byName.put(scope.name(), scope), members);
+    } else if (object.scope().isEmpty() || (change.before() != null && change.after() != null)) {
+      return this;
+    }
+    String scope = object.scope();
+    String kind = object.getClass().getSimpleName();
+    PersistentSet<Id> ids = ids(scope, kind);
+    ids = change.after() == null ? ids.remove(object.id()) : ids.add(object.id());
+    var kinds = ids.isEmpty() ? kinds(scope).remove(kind) : kinds(scope).put(kind, ids);
+    return new ScopeTable(
+        byId, byName, kinds.isEmpty() ? members.remove(scope) : members.put(scope, kinds));
+  }
+
+  /**
+   * The objects of a type in a named scope; all but tasks if the type is {@link StoreObject}.
+   *
+   * @param find gives null for what an earlier state has no record of
+   */
+  <T> List<T> owned(String scope, Class<T> type, Function<Id, @Nullable StoreObject> find) {
+    List<T> found = new ArrayList<>();
+    Iterable<PersistentSet<Id>> sets =
+        type == StoreObject.class
+            ? kinds(scope).values()
+            : List.of(ids(scope, type.getSimpleName()));
+    for (PersistentSet<Id> ids : sets) {
+      for (Id id : ids) {
+        StoreObject object = find.apply(id);
+        if (object != null) {
+          found.add(type.cast(object));
+        }
+      }
+    }
+    return found;
+  }
+
+  private PersistentMap<String, PersistentSet<Id>> kinds(String scope) {
+    return Objects.requireNonNullElse(members.get(scope), PersistentMap.empty());
+  }
+
+  private PersistentSet<Id> ids(String scope, String kind) {
+    return Objects.requireNonNullElse(kinds(scope).get(kind), PersistentSet.empty());
+  }
+}
