@@ -34,8 +34,12 @@ class Work {
 
   @Sharded(6)
   void orders(Shard shard) throws InterruptedException {
-    LOG.info("orders of shard {} of {}", shard.index(), shard.count());
-    shard.awaitEnd();
+    LOG.info("orders of shard {} of {} with token {}", shard.index(), shard.count(), shard.token());
+    try {
+      shard.awaitEnd();
+    } finally {
+      LOG.info("shard {} is given up", shard.index());
+    }
   }
 
   @Cron("*/10 * * * * *")
