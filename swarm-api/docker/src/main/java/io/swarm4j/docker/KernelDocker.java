@@ -22,6 +22,8 @@ import io.swarm4j.time.Time;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,9 +49,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
   private final @Nullable Ip address;
   private final NetworkNamespace namespace;
   private final Runnable enter;
+  private final List<Consumer<DockerRuntime.Builder>> settings = new CopyOnWriteArrayList<>();
   private volatile @Nullable Ip dataPath;
-  private volatile PullPolicy pull = PullPolicy.MISSING;
-  private volatile @Nullable SwarmSocket socket;
   private volatile @Nullable KernelPlaneSession session;
 
   private KernelDocker(
@@ -97,13 +98,21 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
 
   /** As {@link DockerRuntime.Builder#swarmSocket}; before the node starts. */
   public KernelDocker swarmSocket(@Nullable SwarmSocket inItsPlace) {
-    socket = inItsPlace;
-    return this;
+    return options(containers -> containers.swarmSocket(inItsPlace));
   }
 
   /** As {@link DockerRuntime.Builder#pull}; before the node starts. */
   public KernelDocker pull(PullPolicy policy) {
-    pull = policy;
+    return options(containers -> containers.pull(policy));
+  }
+
+  /**
+   * Sets options of the node's {@link DockerRuntime}, such as its admission policy, registry logins
+   * or log rotation; before the node starts. Calls add up. {@link DockerRuntime.Builder#networking}
+   * has no effect, because the kernel's data plane takes its place.
+   */
+  public KernelDocker options(Consumer<DockerRuntime.Builder> setter) {
+    settings.add(Objects.requireNonNull(setter, "setter"));
     return this;
   }
 
@@ -114,8 +123,8 @@ public final class KernelDocker implements RuntimeFactory, NodeNetwork {
         .that(at != null, "address", "", "an address: a node of an embedded swarm has none itself")
         .orThrow();
     KernelPlane.require(namespace);
-    DockerRuntime.Builder containers =
-        DockerRuntime.builder(time, options.name()).engine(engine).pull(pull).swarmSocket(socket);
+    DockerRuntime.Builder containers = DockerRuntime.builder(time, options.name()).engine(engine);
+    settings.forEach(setter -> setter.accept(containers));
     KernelPlaneSession begun =
         new KernelPlaneSession(
             containers, Objects.requireNonNull(at), namespace, enter, options, time);

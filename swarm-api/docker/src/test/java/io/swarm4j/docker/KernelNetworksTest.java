@@ -16,6 +16,7 @@ import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Placement;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
@@ -30,6 +31,20 @@ import org.junit.jupiter.api.Test;
 
 /** What overlays carry, and what they keep apart. */
 class KernelNetworksTest extends OnKernelPlane {
+
+  @Test
+  void theRuntimeHasTheOptionsThatItWasGiven() {
+    ServiceId id = swarm.services().create(web("unwelcome")).id();
+
+    assertThat(
+            swarm.await(
+                view ->
+                    view.tasksOf(id).stream()
+                        .anyMatch(task -> task.status().err().contains("not on this node")),
+                LONG))
+        .isTrue();
+    remove("unwelcome");
+  }
 
   @Test
   @Feature({"K05", "K15", "K16", "K22"})

@@ -52,6 +52,12 @@ abstract class OnKernelPlane {
   static final String AWAIT =
       "for i in $(seq 300); do %s 2> /dev/null && exit; sleep 0.1; done; exit 1";
 
+  private static final AdmissionPolicy POLICY =
+      task ->
+          task.service().name().equals("unwelcome")
+              ? List.of("not on this node")
+              : AdmissionPolicy.STANDARD.objections(task);
+
   static final List<KernelDocker> NODES = new ArrayList<>();
   static Swarm swarm;
 
@@ -69,7 +75,7 @@ abstract class OnKernelPlane {
             .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1)));
     for (int i = 0; i < NAMES.size(); i++) {
       Host host = HOSTS.host(i);
-      NODES.add(HostRuntimes.on(host));
+      NODES.add(HostRuntimes.on(host).options(containers -> containers.admission(POLICY)));
       builder.runtime(NAMES.get(i), NODES.get(i));
     }
     swarm = builder.start();
