@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.model.ConflictException;
@@ -32,6 +33,17 @@ public interface Stacks {
    * @throws io.swarm4j.model.InvalidSpecException with file, line, column and remedy of every fault
    */
   Deployment deploy(Path composeFile, ComposeOptions options);
+
+  /**
+   * The same for the text of a compose file, such as one that a customer has sent. The text is
+   * {@linkplain ComposeOptions.Builder#selfContained self-contained}: it can name no file.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException with line, column and remedy of every fault
+   */
+  default Deployment deployText(String text, ComposeOptions options) {
+    ComposeOptions confined = options.toBuilder().selfContained(true).build();
+    return deploy(ComposeFile.read(options.stackName(), text, confined));
+  }
 
   /**
    * Creates or updates a stack that was read before, and keeps services that are no longer in it.

@@ -78,7 +78,7 @@ public final class ComposeFile {
         throw refuse(file.toString(), String.valueOf(invalid.getMessage()));
       }
     }
-    return parse(texts, options, new Files(options.directory().orElse(parent)), true, content);
+    return parse(texts, options, options.directory().orElse(parent), true, content);
   }
 
   /**
@@ -92,19 +92,21 @@ public final class ComposeFile {
     if (text.length() > Limits.FILE_BYTES) {
       throw refuse(name, "the compose file is larger than " + Limits.FILE_BYTES + " bytes");
     }
-    Files files = new Files(options.directory().orElse(Path.of("")));
+    Path directory = options.directory().orElse(Path.of(""));
     return parse(
-        Map.of(name, text), options, files, options.directory().isPresent(), StackReader::read);
+        Map.of(name, text), options, directory, options.directory().isPresent(), StackReader::read);
   }
 
   private static <T> T parse(
       Map<String, String> texts,
       ComposeOptions options,
-      Files files,
+      Path directory,
       boolean dotEnv,
       BiFunction<Yaml, Reading, T> content) {
     List<Warning> warnings = new ArrayList<>();
-    Map<String, String> variables = dotEnv ? dotEnv(files, options, warnings) : Map.of();
+    Files files = new Files(options.selfContained() ? null : directory);
+    Map<String, String> variables =
+        dotEnv && !options.selfContained() ? dotEnv(files, options, warnings) : Map.of();
     Reading reading = new Reading(options, files, variables, List.copyOf(texts.keySet()));
     warnings.forEach(reading::warn);
     Yaml root = null;

@@ -16,12 +16,14 @@ public final class ComposeOptions {
   private final Map<String, String> environment;
   private final @Nullable Path directory;
   private final boolean strict;
+  private final boolean selfContained;
 
   private ComposeOptions(Builder builder) {
     stackName = builder.stackName;
     environment = Collections.unmodifiableMap(new TreeMap<>(builder.environment));
     directory = builder.directory;
     strict = builder.strict;
+    selfContained = builder.selfContained;
   }
 
   /**
@@ -63,12 +65,25 @@ public final class ComposeOptions {
     return !strict;
   }
 
+  /** Whether the text may name no file of this machine; see {@link Builder#selfContained}. */
+  public boolean selfContained() {
+    return selfContained;
+  }
+
+  /** Returns a builder that starts from these options. */
+  public Builder toBuilder() {
+    Builder builder = new Builder(stackName).environment(environment).strict(strict);
+    builder.directory = directory;
+    return builder.selfContained(selfContained);
+  }
+
   /** Collects options. Not thread-safe. */
   public static final class Builder {
     private final String stackName;
     private Map<String, String> environment = Map.of();
     private @Nullable Path directory;
     private boolean strict;
+    private boolean selfContained;
 
     private Builder(String stackName) {
       this.stackName = stackName;
@@ -95,6 +110,17 @@ public final class ComposeOptions {
      */
     public Builder strict(boolean refuseUnsupported) {
       strict = refuseUnsupported;
+      return this;
+    }
+
+    /**
+     * Whether the text is read without access to this machine, as fits text of other authors; false
+     * by default. Then {@code .env} is not read, and {@code env_file}, the {@code file} of secrets
+     * and configs, and relative host paths are refused. Its only variables are those of {@link
+     * #environment}, which its author can read. The stacks of a scope are always read like this.
+     */
+    public Builder selfContained(boolean withoutFiles) {
+      selfContained = withoutFiles;
       return this;
     }
 

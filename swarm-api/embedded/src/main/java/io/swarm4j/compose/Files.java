@@ -8,14 +8,18 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the files that a compose file names, relative to its folder and bounded in size. */
 final class Files {
-  private final Path directory;
+  private final @Nullable Path directory;
   private final Map<Path, byte[]> read = new HashMap<>();
 
-  Files(Path directory) {
-    this.directory = directory.toAbsolutePath().normalize();
+  /**
+   * @param directory null for a self-contained text, in which no path resolves
+   */
+  Files(@Nullable Path directory) {
+    this.directory = directory == null ? null : directory.toAbsolutePath().normalize();
   }
 
   /**
@@ -25,6 +29,11 @@ final class Files {
    * @throws IllegalArgumentException if it is no path
    */
   Path resolve(String path, Map<String, String> variables) {
+    if (directory == null) {
+      throw new IllegalArgumentException(
+          "is a path, but this text is read without access to files; use 'environment', the"
+              + " 'content' of a config, an external secret or a named volume");
+    }
     try {
       if (path.equals("~") || path.startsWith("~/")) {
         String home = variables.get("HOME");
