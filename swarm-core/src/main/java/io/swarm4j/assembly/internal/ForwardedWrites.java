@@ -1,5 +1,6 @@
 package io.swarm4j.assembly.internal;
 
+import io.swarm4j.model.Scope;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.model.Cluster;
@@ -17,7 +18,6 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import java.util.List;
 import java.util.function.BiPredicate;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
  * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
- * re-specified since: progress of tasks, nodes and roll-outs does not matter. Else a change of one
+ * re-specified since in its scope ({@link RecentChanges}): progress of tasks, nodes and roll-outs does not matter. Else a change of one
  * object is judged on the newest state (readmission), so that a client that writes through this
  * manager without pause does not keep others from it; with any other request, or if that judgement
  * is no, the other manager catches up and runs the request again.
@@ -35,11 +35,11 @@ import org.jspecify.annotations.Nullable;
  * sender has seen by its number that it was carried out. On the leader's loop only.
  */
 final class ForwardedWrites implements Reconciler {
-  /** Revision of the last change of what users specify. */
-  private long lastSpecified = Long.MAX_VALUE;
+  /** Changes of what users specify. */
+  private final RecentChanges specified = new RecentChanges(ForwardedWrites::isSpecified);
 
-  /** Revision in which something but a task was deleted last. */
-  private long lastDeleted = Long.MAX_VALUE;
+  /** Deletions of anything but tasks. */
+  private final RecentChanges deleted = new RecentChanges(ForwardedWrites::isDeleted);
 
   private final BiPredicate<State, StoreObject> readmission;
 
@@ -51,7 +51,8 @@ final class ForwardedWrites implements Reconciler {
   Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
     if (!writesWhatItRead(tx, request)
-        || !(restsOnNewest(tx, request) || isReadmitted(tx, request))) {
+        || !scopesAreOpen(tx, request)
+        || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
       return new Outcome(null, newest);
     }
     request.changes().puts().forEach(tx::put);
@@ -79,9 +80,17 @@ final class ForwardedWrites implements Reconciler {
     return request.changes().size() > 0;
   }
 
-  /** Whether what users specify is as the request saw it. */
-  private boolean restsOnNewest(Transaction tx, Write request) {
-    return request.base() >= lastSpecified && noneInThisTurn(tx, ForwardedWrites::isSpecified);
+  /** Whether the scopes that a request writes to were not removed since, nor created again. */
+  private static boolean scopesAreOpen(Transaction tx, Write request) {
+    for (StoreObject put : request.changes().puts()) {
+      if (!put.scope().isEmpty()) {
+        Scope scope = tx.scopeNamed(put.scope());
+        if (scope == null || scope.isRemoved() || scope.generation() > request.base()) {
+          return false;
+        }
+      }
+    }
+    return true;
   }
 
   /** Whether a request that wrote one object would do the same today. */
@@ -92,21 +101,13 @@ final class ForwardedWrites implements Reconciler {
     }
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
-    return (known || isUntouched(tx, request)) && readmission.test(tx, made);
-  }
-
-  /** Whether an object that is not there was not created and deleted since by the same request. */
-  private boolean isUntouched(Transaction tx, Write request) {
-    return request.base() >= lastDeleted && noneInThisTurn(tx, ForwardedWrites::isDeleted);
+    // One that is not there must not have been created and deleted since by the same request.
+    return (known || deleted.noneSince(request, tx)) && readmission.test(tx, made);
   }
 
   /** The version of a stored object; 0 for none. */
   static long version(@Nullable StoreObject object) {
     return object == null ? 0 : object.meta().version();
-  }
-
-  private static boolean noneInThisTurn(Transaction tx, Predicate<Change> kind) {
-    return !(tx instanceof StoreTransaction turn) || turn.journal().stream().noneMatch(kind);
   }
 
   private static boolean isDeleted(Change change) {
@@ -135,23 +136,19 @@ final class ForwardedWrites implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    lastSpecified = tx.revision() - 1;
-    lastDeleted = lastSpecified;
+    specified.reset(tx.revision() - 1);
+    deleted.reset(tx.revision() - 1);
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
-    if (changes.stream().anyMatch(ForwardedWrites::isSpecified)) {
-      lastSpecified = tx.revision();
-    }
-    if (changes.stream().anyMatch(ForwardedWrites::isDeleted)) {
-      lastDeleted = tx.revision();
-    }
+    specified.note(changes, tx.revision());
+    deleted.note(changes, tx.revision());
   }
 
   @Override
   public void end() {
-    lastSpecified = Long.MAX_VALUE;
-    lastDeleted = Long.MAX_VALUE;
+    specified.reset(Long.MAX_VALUE);
+    deleted.reset(Long.MAX_VALUE);
   }
 }

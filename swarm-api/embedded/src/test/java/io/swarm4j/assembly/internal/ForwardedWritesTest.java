@@ -2,6 +2,9 @@ package io.swarm4j.assembly.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.Scope;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
@@ -197,5 +200,54 @@ class ForwardedWritesTest {
 
     assertThat(isCommitted(requestOn(base, label("one", 1).andThen(label("two", 1))))).isFalse();
     assertThat(isCommitted(requestOn(view(), label("one", 1).andThen(label("two", 1))))).isTrue();
+  }
+
+  private Consumer<Transaction> signUp(String name) {
+    ScopeId id = leader.control().ids().scope();
+    return tx -> tx.put(new Scope(id, Meta.NEW, name, ScopeQuota.NONE, tx.revision(), null));
+  }
+
+  /** Two objects, so that the request is not judged again but rests on what it read. */
+  private Consumer<Transaction> deploy(String scope, ServiceSpec spec) {
+    Consumer<Transaction> both = create(spec).andThen(secret(spec.name(), 1));
+    return tx -> both.accept(tx.in(scope));
+  }
+
+  @Test
+  void signUpsAtTheSameTimeConflictOnlyOverAName() {
+    View base = view();
+
+    assertThat(isCommitted(requestOn(base, signUp("acme")))).isTrue();
+    assertThat(isCommitted(requestOn(base, signUp("globex")))).isTrue();
+    assertThat(isCommitted(requestOn(base, signUp("acme")))).isFalse();
+  }
+
+  @Test
+  void requestsOfTenantsConflictOnlyWithinAScopeOrOverPorts() {
+    List.of("a", "b", "c", "d").forEach(name -> write(signUp(name)));
+    View base = view();
+    ServiceSpec web = ServiceSpec.of("web", "idle");
+
+    assertThat(isCommitted(requestOn(base, deploy("a", web)))).isTrue();
+    assertThat(isCommitted(requestOn(base, deploy("b", web)))).isTrue();
+    assertThat(isCommitted(requestOn(base, deploy("", web)))).isTrue();
+    assertThat(isCommitted(requestOn(base, deploy("a", web)))).isFalse();
+    assertThat(isCommitted(requestOn(base, deploy("c", web.withPort(8080, 80))))).isTrue();
+    assertThat(isCommitted(requestOn(base, deploy("d", web.withPort(8080, 80))))).isFalse();
+    assertThat(view().services()).extracting(Service::scope).containsOnly("", "a", "b", "c");
+  }
+
+  @Test
+  void aRequestOfARemovedScopeReachesNeitherItNorItsSuccessor() {
+    write(signUp("acme"));
+    Consumer<Transaction> web = create(ServiceSpec.of("web", "idle"));
+    Write late = requestOn(view(), tx -> web.accept(tx.in("acme")));
+
+    write(tx -> tx.put(tx.scopeNamed("acme").withRemoved(tx.now())));
+    assertThat(isCommitted(late)).isFalse();
+    write(tx -> tx.delete(tx.scopeNamed("acme").id()));
+    assertThat(isCommitted(late)).isFalse();
+    write(signUp("acme"));
+    assertThat(isCommitted(late)).isFalse();
   }
 }
