@@ -516,14 +516,14 @@ public final class Dispatcher implements Reconciler {
       } else if (change.before() instanceof Node node && change.after() == null) {
         expel(node);
       } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
-        refresh(commit.after(), news.which(), touched);
+        refresh(commit.after(), change.latest().scope(), news.which(), touched);
       }
     }
     touched.forEach(Session::flush);
   }
 
-  private void refresh(View view, PayloadVersion news, Set<Session> touched) {
-    for (Task task : AssignmentSource.refreshedBy(view, news)) {
+  private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
+    for (Task task : AssignmentSource.refreshedBy(view.in(scope), news)) {
       Session session = sessions.get(task.nodeId());
       if (session != null) {
         session.update(AssignmentSource.of(view, task));

@@ -130,6 +130,11 @@ public record Service(
     return spec.name();
   }
 
+  /** The name that tells it from those of other scopes: {@code acme/web}, by default {@code web}. */
+  public String qualifiedName() {
+    return scope().isEmpty() ? name() : scope() + "/" + name();
+  }
+
   /** Whether it was removed and only waits for its last tasks to end. */
   public boolean isRemoved() {
     return removed != null;

@@ -79,7 +79,7 @@ final class AddressHandover {
   private static boolean mayStopFirst(State state, Task next, Takeover takeover) {
     Service service = state.service(next.serviceId());
     return service != null
-        && Dependencies.unmet(state, state.specOf(next)) == null
+        && Dependencies.unmet(state, next) == null
         && (takeover.isMove()
             ? Takeovers.spare(state, service) > 0
             : !ServiceWrites.isPaused(service));

@@ -23,10 +23,15 @@ import org.jspecify.annotations.Nullable;
 final class Dependencies {
   private Dependencies() {}
 
-  /** The first dependency of a spec that is not satisfied; null if all are. */
-  static @Nullable Dependency unmet(State state, ServiceSpec spec) {
+  /** The first dependency of a task that is not satisfied; null if all are. */
+  static @Nullable Dependency unmet(State state, Task task) {
+    return unmet(state, task.scope(), state.specOf(task));
+  }
+
+  /** The same for a spec in a scope. */
+  static @Nullable Dependency unmet(State state, String scope, ServiceSpec spec) {
     for (Dependency dependency : spec.task().dependsOn()) {
-      if (!isMet(state, dependency)) {
+      if (!isMet(state.in(scope), dependency)) {
         return dependency;
       }
     }
@@ -98,7 +103,7 @@ final class Dependencies {
    * asked to end before it.
    */
   static boolean isHeldByDependents(State state, Service service) {
-    for (Service dependent : state.services()) {
+    for (Service dependent : state.in(service.scope()).services()) {
       if (dependent.isRemoved()
           && asksToEndBefore(dependent, service)
           && state.tasksOf(dependent.id()).stream().anyMatch(task -> stillEnds(state, task))) {

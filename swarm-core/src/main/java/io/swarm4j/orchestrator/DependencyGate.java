@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class DependencyGate implements Reconciler {
   private final Map<Dependent, Waiting> waiting = new LinkedHashMap<>();
 
-  /** The same dependents by the names of the services that they depend on, in lower case. */
+  /** The same dependents by scope and name of the services that they depend on, in lower case. */
   private final Map<String, Set<Dependent>> dependents = new HashMap<>();
 
   private final ArrayDeque<TaskId> due = new ArrayDeque<>();
@@ -40,16 +40,16 @@ public final class DependencyGate implements Reconciler {
   private Control control;
 
   /** Tasks with the same dependencies. */
-  private record Dependent(ServiceId service, long specVersion) {
+  private record Dependent(String scope, ServiceId service, long specVersion) {
     static Dependent of(Task task) {
-      return new Dependent(task.serviceId(), task.specVersion());
+      return new Dependent(task.scope(), task.serviceId(), task.specVersion());
     }
   }
 
   /** The tasks of a dependent that wait, and the names under which it is indexed. */
   private record Waiting(Set<TaskId> tasks, List<String> names) {}
 
-  /** Whether the tasks that have this dependency may start, as far as it goes. */
+  /** Whether the tasks that have this dependency may start, in a state of their scope. */
   public static boolean isMet(State state, Dependency dependency) {
     return Dependencies.isMet(state, dependency);
   }
@@ -86,7 +86,7 @@ public final class DependencyGate implements Reconciler {
       touched.stream()
           .map(tx::service)
           .filter(Objects::nonNull)
-          .flatMap(service -> dependents.getOrDefault(key(service.name()), Set.of()).stream())
+          .flatMap(service -> dependents.getOrDefault(key(service.scope(), service.name()), Set.of()).stream())
           .distinct()
           .forEach(dependent -> review(dependent, tx));
     }
@@ -106,7 +106,7 @@ public final class DependencyGate implements Reconciler {
   private Waiting index(Dependent dependent, State state) {
     ServiceSpec spec = spec(state, dependent);
     List<Dependency> dependencies = spec == null ? List.of() : spec.task().dependsOn();
-    List<String> names = dependencies.stream().map(each -> key(each.service())).toList();
+    List<String> names = dependencies.stream().map(each -> key(dependent.scope(), each.service())).toList();
     for (String name : names) {
       dependents.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(dependent);
     }
@@ -125,8 +125,8 @@ public final class DependencyGate implements Reconciler {
     }
   }
 
-  private static String key(String serviceName) {
-    return serviceName.toLowerCase(Locale.ROOT);
+  private static String key(String scope, String serviceName) {
+    return scope + "/" + serviceName.toLowerCase(Locale.ROOT);
   }
 
   private static @Nullable ServiceSpec spec(State state, Dependent dependent) {
@@ -137,7 +137,7 @@ public final class DependencyGate implements Reconciler {
   /** Lets the tasks look again if they wait for something else now, or for nothing. */
   private void review(Dependent dependent, Transaction tx) {
     ServiceSpec spec = spec(tx, dependent);
-    Dependency unmet = spec == null ? null : Dependencies.unmet(tx, spec);
+    Dependency unmet = spec == null ? null : Dependencies.unmet(tx, dependent.scope(), spec);
     for (TaskId id : Objects.requireNonNull(waiting.get(dependent)).tasks) {
       Task task = tx.task(id);
       if (task != null

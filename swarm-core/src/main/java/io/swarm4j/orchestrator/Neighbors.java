@@ -58,7 +58,7 @@ final class Neighbors {
   }
 
   private boolean holds(Affinity rule, Node node, Set<TaskId> gone) {
-    Service other = state.serviceNamed(rule.service());
+    Service other = state.in(service.scope()).serviceNamed(rule.service());
     int around = other == null ? 0 : around(other, rule.attribute(), node, gone);
     if (rule.kind() == Kind.APART || around > 0) {
       return (rule.kind() == Kind.APART) == (around == 0);

@@ -76,7 +76,7 @@ final class NewTasks {
   private record Start(TaskState desired, @Nullable Reason held, String err) {}
 
   private static Start start(Transaction tx, Service service) {
-    Dependency unmet = Dependencies.unmet(tx, service.spec());
+    Dependency unmet = Dependencies.unmet(tx, service.scope(), service.spec());
     if (unmet != null) {
       return new Start(TaskState.READY, Dependencies.reason(unmet), Dependencies.text(unmet));
     }

@@ -77,7 +77,7 @@ public final class OutdatedTasks {
   private static boolean hasOldPayload(State state, ContainerSpec spec, Task task) {
     for (PayloadReference reference : spec.payloads()) {
       if (reference.onChange() == ChangePolicy.RESTART) {
-        VersionedPayload latest = VersionedNames.payload(state, reference);
+        VersionedPayload latest = VersionedNames.payload(state.in(task.scope()), reference);
         if (latest != null && lacks(task, reference, latest)) {
           return true;
         }

@@ -23,7 +23,7 @@ public final class PayloadChanges implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.before() == null && change.after() instanceof VersionedPayload news) {
-        follow(tx, news.which());
+        follow(tx.in(change.latest().scope()), news.which());
       }
     }
   }

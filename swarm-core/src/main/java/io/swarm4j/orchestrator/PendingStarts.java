@@ -160,7 +160,7 @@ final class PendingStarts {
     if (service == null || !service.spec().isFenced()) {
       return List.of();
     }
-    return tx.services().stream()
+    return tx.in(service.scope()).services().stream()
         .filter(other -> other.isRemoved() && other.name().equalsIgnoreCase(service.name()))
         .map(
             other ->

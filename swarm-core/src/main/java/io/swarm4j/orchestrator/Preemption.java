@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes room for tasks that no node takes, by ending tasks of services with a lower priority: as
- * many as their services may miss, and only those whose end gives the waiting task its place.
+ * many as their services may miss, and only those whose end gives the waiting task its place. A tenant's task ends only tasks of its own scope.
  */
 @Internal
 public final class Preemption implements Reconciler {
@@ -202,6 +202,7 @@ public final class Preemption implements Reconciler {
             tx,
             chosen ->
                 chosen.stream().map(Task::serviceId).noneMatch(neighbors::contains)
+                    && (task.scope().isEmpty() || chosen.stream().allMatch(other -> other.scope().equals(task.scope())))
                     && mayEnd(tx, chosen, priority, spare),
             other -> priority(tx, other));
     Service service = Objects.requireNonNull(tx.service(task.serviceId()));
@@ -209,9 +210,7 @@ public final class Preemption implements Reconciler {
       Service other = Objects.requireNonNull(tx.service(victim.serviceId()));
       String detail =
           MADE_ROOM
-              + service.name()
-              + "."
-              + task.slot()
+              + (victim.scope().equals(task.scope()) ? service.name() + "." + task.slot() : "a task of the operator")
               + ", which has priority "
               + priority
               + " over "
@@ -226,7 +225,7 @@ public final class Preemption implements Reconciler {
   private static Set<ServiceId> neighbors(State state, Task task) {
     Set<ServiceId> neighbors = new HashSet<>();
     for (Affinity rule : state.specOf(task).task().placement().affinities()) {
-      Service other = state.serviceNamed(rule.service());
+      Service other = state.in(task.scope()).serviceNamed(rule.service());
       if (rule.kind() == Affinity.Kind.NEAR && rule.weight() == 0 && other != null) {
         neighbors.add(other.id());
       }

@@ -134,7 +134,7 @@ public final class Takeovers {
       return;
     }
     if (!runsBeside(next, takeover)
-        && (takeover.isMove() || Dependencies.unmet(tx, tx.specOf(next)) != null)) {
+        && (takeover.isMove() || Dependencies.unmet(tx, next) != null)) {
       prepared.computeIfAbsent(next.serviceId(), any -> new LinkedHashSet<>()).add(next.id());
     } else {
       takeOver(tx, takeover, earlier);
@@ -225,7 +225,7 @@ public final class Takeovers {
       Optional<Dependency> awaited =
           unmet.computeIfAbsent(
               next.specVersion(),
-              any -> Optional.ofNullable(Dependencies.unmet(tx, tx.specOf(next))));
+              any -> Optional.ofNullable(Dependencies.unmet(tx, next)));
       say(tx, next, awaited.map(Dependencies::text).orElse(""));
       if (awaited.isEmpty() && (spare > 0 || !takeover.isMove())) {
         takeOver(tx, takeover, predecessors(tx, next));

@@ -45,7 +45,7 @@ final class TaskWrites {
   /** Lets a waiting task run, unless it has services to wait for. */
   static Task release(Transaction tx, Task task) {
     ServiceSpec spec = tx.specOf(task);
-    Dependency unmet = Dependencies.unmet(tx, spec);
+    Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
     if (unmet != null && task.status().reason() instanceof Reason.NoSuitableNode) {
       return task; // it is asked again once it has a node
     } else if (unmet != null) {

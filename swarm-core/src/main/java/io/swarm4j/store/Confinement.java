@@ -1,5 +1,10 @@
 package io.swarm4j.store;
 
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Id;
+import java.util.TreeSet;
+import java.util.Set;
+import java.util.Collection;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Internal;
@@ -30,18 +35,21 @@ import org.jspecify.annotations.Nullable;
 @Internal
 public final class Confinement {
   /** Hides nothing. */
-  static final Confinement NONE = new Confinement(null);
+  static final Confinement NONE = new Confinement(null, false);
 
-  private static final Confinement DEFAULT = new Confinement(Scope.DEFAULT);
+  private static final Confinement DEFAULT = new Confinement(Scope.DEFAULT, false);
 
   private final @Nullable String scope;
 
-  private Confinement(@Nullable String scope) {
+  private final boolean realNodes;
+
+  private Confinement(@Nullable String scope, boolean realNodes) {
+    this.realNodes = realNodes;
     this.scope = scope;
   }
 
   static Confinement to(String scope) {
-    return scope.isEmpty() ? DEFAULT : new Confinement(scope);
+    return scope.isEmpty() ? DEFAULT : new Confinement(scope, false);
   }
 
   /** The whole state behind a view. What it shows of other scopes must not reach a tenant. */
@@ -74,6 +82,30 @@ public final class Confinement {
     }
     Scope scope = whole.scope(id);
     return whole.in(scope == null ? "." + id : scope.name()); // no name begins with a dot
+  }
+
+  /**
+   * A view with the objects of its scope, and the nodes as they are: to judge where tasks may run.
+   * Those nodes must not reach a tenant.
+   */
+  public static View withNodes(View view) {
+    return view.confinement().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
+  }
+
+  /** The services of all scopes that may hold one of some published ports. */
+  public static List<Service> publishers(State state, Collection<Integer> ports) {
+    State whole = whole(state);
+    ScopeTable table;
+    if (whole instanceof View view) {
+      table = view.tables().scopes();
+    } else if (whole instanceof StoreTransaction tx) {
+      table = tx.scopeTable();
+    } else {
+      return whole.services();
+    }
+    Set<Id> ids = new TreeSet<>();
+    ports.forEach(port -> table.publishing(port).forEach(ids::add));
+    return ids.stream().map(id -> (Service) Objects.requireNonNull(whole.object(id))).toList();
   }
 
   /** Everything that a named scope has but its tasks, which follow their services. */
@@ -138,7 +170,7 @@ public final class Confinement {
     if (scope == null || object == null || object.scope().equals(scope)) {
       return object;
     } else if (object instanceof Node node) {
-      return (T) outline(node);
+      return realNodes ? object : (T) outline(node);
     } else if (object instanceof Cluster cluster) {
       return (T) outline(cluster);
     }

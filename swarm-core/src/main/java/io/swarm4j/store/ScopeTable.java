@@ -1,5 +1,10 @@
 package io.swarm4j.store;
 
+import io.swarm4j.model.Service;
+import io.swarm4j.model.PortSpec;
+import java.util.function.Consumer;
+import java.util.HashSet;
+import java.util.Set;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
@@ -16,13 +21,14 @@ import org.jspecify.annotations.Nullable;
  * tasks are found through their services. Immutable.
  *
  * @param members name of a scope -> simple name of a type -> ids of such objects in that scope
+ * @param publishers port number -> services of any scope that publish it or once did; published ports are the one name space that all scopes share
  */
 record ScopeTable(
     PersistentMap<ScopeId, Scope> byId,
     PersistentMap<String, Scope> byName,
-    PersistentMap<String, PersistentMap<String, PersistentSet<Id>>> members) {
+    PersistentMap<String, PersistentMap<String, PersistentSet<Id>>> members, PersistentMap<Integer, PersistentSet<Id>> publishers) {
   static final ScopeTable EMPTY =
-      new ScopeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+      new ScopeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
 
   /** Whether everything belongs to the default scope. */
   boolean isEmpty() {
@@ -36,9 +42,15 @@ record ScopeTable(
       return this;
     } else if (object instanceof Scope scope) {
       return change.after() == null
-          ? new ScopeTable(byId.remove(scope.id()), byName.remove(scope.name()), members)
-          : new ScopeTable(byId.put(scope.id(), scope), byName.put(scope.name(), scope), members);
-    } else if (object.scope().isEmpty() || (change.before() != null && change.after() != null)) {
+          ? new ScopeTable(byId.remove(scope.id()), byName.remove(scope.name()), members, publishers)
+          : new ScopeTable(byId.put(scope.id(), scope), byName.put(scope.name(), scope), members, publishers);
+    }
+    return withMember(change).withPorts(change);
+  }
+
+  private ScopeTable withMember(Change change) {
+    StoreObject object = change.latest();
+    if (object.scope().isEmpty() || (change.before() != null && change.after() != null)) {
       return this;
     }
     String scope = object.scope();
@@ -47,7 +59,42 @@ record ScopeTable(
     ids = change.after() == null ? ids.remove(object.id()) : ids.add(object.id());
     var kinds = ids.isEmpty() ? kinds(scope).remove(kind) : kinds(scope).put(kind, ids);
     return new ScopeTable(
-        byId, byName, kinds.isEmpty() ? members.remove(scope) : members.put(scope, kinds));
+        byId, byName, kinds.isEmpty() ? members.remove(scope) : members.put(scope, kinds), publishers);
+  }
+
+  private ScopeTable withPorts(Change change) {
+    Set<Integer> before = ports(change.before());
+    Set<Integer> after = ports(change.after());
+    if (before.equals(after)) {
+      return this;
+    }
+    PersistentMap<Integer, PersistentSet<Id>> index = publishers;
+    for (int port : before) {
+      PersistentSet<Id> others = publishing(port).remove(change.id());
+      if (!after.contains(port)) {
+        index = others.isEmpty() ? index.remove(port) : index.put(port, others);
+      }
+    }
+    for (int port : after) {
+      index = index.put(port, publishing(port).add(change.id()));
+    }
+    return new ScopeTable(byId, byName, members, index);
+  }
+
+  PersistentSet<Id> publishing(int port) {
+    return Objects.requireNonNullElse(publishers.get(port), PersistentSet.empty());
+  }
+
+  private static Set<Integer> ports(@Nullable StoreObject object) {
+    Set<Integer> ports = new HashSet<>();
+    if (object instanceof Service service) {
+      Consumer<PortSpec> add = port -> ports.add(port.published());
+      service.endpoint().ports().forEach(add);
+      service.spec().endpoint().ports().forEach(add);
+      service.history().forEach(earlier -> earlier.spec().endpoint().ports().forEach(add));
+      ports.remove(0);
+    }
+    return ports;
   }
 
   /**

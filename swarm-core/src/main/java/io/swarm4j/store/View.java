@@ -77,7 +77,11 @@ public final class View implements State {
 
   /** Another state, confined as this one is. */
   View alike(View other) {
-    return rule.isNone() ? other : new View(other.whole, rule);
+    return rule.isNone() ? other : other.under(rule);
+  }
+
+  View under(Confinement other) {
+    return new View(whole, other);
   }
 
   /** Whether lists have to leave something out. */

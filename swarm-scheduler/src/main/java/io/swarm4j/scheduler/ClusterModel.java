@@ -386,21 +386,21 @@ final class ClusterModel {
     }
     Service service = state.service(task.serviceId());
     ServiceSpec spec = service == null ? null : service.specAt(task.specVersion());
-    if (spec == null) {
+    if (service == null || spec == null) {
       return null;
     }
     if (usage == null) {
       usage = new ServiceUsage(task.serviceId(), nodes);
       services.put(task.serviceId(), usage);
     }
-    return newGroup(usage, task.specVersion(), spec, state);
+    return newGroup(usage, task.specVersion(), spec, state.in(service.scope()));
   }
 
   private TaskGroup newGroup(ServiceUsage usage, long version, ServiceSpec spec, State state) {
     Extensions.Choice filters = extensions.choose(spec);
     Object owner = filters.isEmpty() ? null : List.of(usage.id, version);
     Needs needs = Needs.of(spec.task(), state, owner);
-    TaskGroup group = new TaskGroup(usage, version, spec, filters, needs, sets);
+    TaskGroup group = new TaskGroup(usage, state.confinedTo(), version, spec, filters, needs, sets);
     List<TaskGroup> others = List.copyOf(usage.groups);
     usage.groups.add(group);
     rules.add(group);

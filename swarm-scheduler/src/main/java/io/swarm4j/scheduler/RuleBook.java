@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services have rules for which others, by name. A change touches only the groups that it
+ * Which services have rules for which others, by scope and name. A change touches only the groups that it
  * concerns, so its cost does not depend on how many other services have rules.
  */
 final class RuleBook {
@@ -56,7 +56,7 @@ final class RuleBook {
     named.computeIfAbsent(name, any -> new ArrayList<>(1)).add(group);
     Placement placement = group.spec.task().placement();
     ruled += placement.hasRules() ? 1 : 0;
-    for (String other : mentioned(placement)) {
+    for (String other : mentioned(group)) {
       interested.computeIfAbsent(other, any -> new LinkedHashSet<>()).add(group);
       for (TaskGroup target : named(other)) {
         target.rulesEdition++;
@@ -74,7 +74,7 @@ final class RuleBook {
     named.computeIfPresent(name, (any, groups) -> without(groups, group));
     Placement placement = group.spec.task().placement();
     ruled -= placement.hasRules() ? 1 : 0;
-    for (String other : mentioned(placement)) {
+    for (String other : mentioned(group)) {
       interested.computeIfPresent(other, (any, groups) -> without(groups, group));
       named(other).forEach(this::invalidate);
     }
@@ -113,7 +113,7 @@ final class RuleBook {
     for (TaskGroup group : service.groups) {
       receiver.accept(group);
       interestedIn(nameOf(group)).forEach(receiver);
-      mentioned(group.spec.task().placement()).forEach(other -> named(other).forEach(receiver));
+      mentioned(group).forEach(other -> named(other).forEach(receiver));
       if (mustBeNear(group)) {
         nearTo(nameOf(group)).forEach(follower -> named(follower).forEach(receiver));
       }
@@ -135,7 +135,7 @@ final class RuleBook {
   }
 
   private static String nameOf(TaskGroup group) {
-    return key(group.spec.name());
+    return key(group, group.spec.name());
   }
 
   private static boolean mustBeNear(TaskGroup group) {
@@ -146,14 +146,16 @@ final class RuleBook {
     return affinity.kind() == Kind.NEAR && affinity.isRequired();
   }
 
-  private static Set<String> mentioned(Placement placement) {
+  private static Set<String> mentioned(TaskGroup group) {
     Set<String> names = new LinkedHashSet<>();
-    placement.affinities().forEach(rule -> names.add(key(rule.service())));
+    group.spec.task().placement().affinities().forEach(rule -> names.add(key(group, rule.service())));
     return names;
   }
 
-  private static String key(String name) {
-    return name.toLowerCase(Locale.ROOT);
+  /** What a name means where a group uses it. */
+  private static String key(TaskGroup group, String name) {
+    String lowerCase = name.toLowerCase(Locale.ROOT);
+    return group.scope.isEmpty() ? lowerCase : group.scope + "/" + lowerCase;
   }
 
   /** The rules for a group; null if there are none. */
@@ -169,7 +171,7 @@ final class RuleBook {
     Set<ServiceUsage> cycle = cycleOf(group);
     involved.addAll(cycle);
     for (Affinity affinity : placement.affinities()) {
-      ServiceUsage other = service(key(affinity.service()));
+      ServiceUsage other = service(key(group, affinity.service()));
       if (other != null) {
         involved.add(other);
       }
@@ -191,7 +193,7 @@ final class RuleBook {
       if (other.service != group.service) {
         involved.add(other.service);
         other.spec.task().placement().affinities().stream()
-            .filter(affinity -> key(affinity.service()).equals(name))
+            .filter(affinity -> key(other, affinity.service()).equals(name))
             .filter(affinity -> known.add(List.of(other.service, affinity)))
             .forEach(affinity -> rules.add(ofOther(group, affinity, other)));
       }
@@ -268,7 +270,7 @@ final class RuleBook {
       for (TaskGroup group : interestedIn(target)) {
         for (Affinity affinity : group.spec.task().placement().affinities()) {
           if (isRequiredNear(affinity)
-              && affinity.service().equalsIgnoreCase(target)
+              && key(group, affinity.service()).equals(target)
               && found.add(nameOf(group))) {
             open.add(nameOf(group));
           }
@@ -285,7 +287,7 @@ final class RuleBook {
     while (!open.isEmpty()) {
       for (TaskGroup group : open.remove(open.size() - 1).groups) {
         for (Affinity affinity : group.spec.task().placement().affinities()) {
-          ServiceUsage next = service(key(affinity.service()));
+          ServiceUsage next = service(key(group, affinity.service()));
           if (isRequiredNear(affinity) && next != null && found.add(next)) {
             open.add(next);
           }

@@ -19,6 +19,7 @@ final class TaskGroup {
   private static final int MOST_PREFERENCES = 1000;
 
   final ServiceUsage service;
+  final String scope;
   final long version;
   final ServiceSpec spec;
 
@@ -83,12 +84,14 @@ final class TaskGroup {
 
   TaskGroup(
       ServiceUsage service,
+      String scope,
       long version,
       ServiceSpec spec,
       Extensions.Choice filters,
       Needs needs,
       Sets sets) {
     this.service = service;
+    this.scope = scope;
     this.version = version;
     this.spec = spec;
     Resources reserved = spec.task().resources().reserved();

@@ -49,7 +49,7 @@ public final class TaskErrors {
     }
     Redactor redactor = ofSpec.apply(spec);
     for (SecretReference reference : spec.task().container().secrets()) {
-      VersionedPayload secret = VersionedNames.payload(state, reference);
+      VersionedPayload secret = VersionedNames.payload(state.in(service.scope()), reference);
       if (secret == null || !wasGiven(secret, task)) {
         return Disclosure.summary(status);
       }

@@ -84,6 +84,7 @@ public final class VolumeCatalog {
     }
     boolean down = home.status().state() == Node.NodeState.DOWN;
     return state.tasksOn(home.id()).stream()
+        .filter(task -> task.scope().equals(volume.scope()))
         .filter(task -> task.holdsNode() && !task.state().isBefore(TaskState.ASSIGNED))
         .filter(task -> task.isDesiredAlive() || !down)
         .filter(task -> names(state, task).contains(volume.name()))

@@ -31,10 +31,15 @@ public final class VolumeClaims {
 
   /** The volume on which a slot has a claim. */
   static @Nullable Volume own(State state, VolumeName name) {
-    return state.volumesClaimed(name.source(), name.slot()).stream()
+    return inScope(state, name).volumesClaimed(name.source(), name.slot()).stream()
         .filter(volume -> claim(volume, name) != null)
         .findFirst()
         .orElse(null);
+  }
+
+  private static State inScope(State state, VolumeName name) {
+    Service service = state.service(name.service());
+    return service == null ? state : state.in(service.scope());
   }
 
   /** The claim of a slot on a volume. */
@@ -64,7 +69,7 @@ public final class VolumeClaims {
     return (first ? Stream.of(FIRST, FIRST_OF_JOB) : Stream.of(slot))
         .flatMap(
             key ->
-                state.volumesClaimed(name.source(), key).stream()
+                inScope(state, name).volumesClaimed(name.source(), key).stream()
                     .filter(volume -> isClaimedByOther(volume, key, name.spec())))
         .filter(volume -> state.node(volume.home()) != null)
         .findFirst()
@@ -198,10 +203,10 @@ public final class VolumeClaims {
       keep(tx, own, others);
     }
     String filled = name.forTask(task, node);
-    VolumeId id = VolumeId.of(filled, node.id());
+    VolumeId id = VolumeId.of(task.scope(), filled, node.id());
     Volume here = tx.volume(id);
     if (here == null) {
-      here = new Volume(id, Meta.NEW, filled, node.id(), node.hostname(), List.of());
+      here = new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
         && slot.number() >= MOST_OF_JOB) {

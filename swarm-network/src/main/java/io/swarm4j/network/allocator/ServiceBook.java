@@ -124,7 +124,7 @@ final class ServiceBook {
           waiters.freed(Shortage.Scarce.PORTS);
         }
       } else {
-        shortage = Shortage.ofPorts(refusal(tx, assignment));
+        shortage = Shortage.ofPorts(refusal(tx, service, assignment));
         shed(tx, service);
       }
     }
@@ -200,13 +200,12 @@ final class ServiceBook {
     return null;
   }
 
-  private static String refusal(State state, Assignment assignment) {
+  private static String refusal(State state, Service service, Assignment assignment) {
     if (assignment instanceof Assignment.Refused refused) {
       Service holder = state.service(refused.holder());
       return PortConflicts.text(
           refused.port().published(),
-          holder == null ? "" : holder.name(),
-          refused.holder(),
+service.scope(), holder,
           refused.mode());
     }
     return "all ports from "

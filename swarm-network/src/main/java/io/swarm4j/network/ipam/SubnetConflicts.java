@@ -1,5 +1,6 @@
 package io.swarm4j.network.ipam;
 
+import io.swarm4j.store.Confinement;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
@@ -23,10 +24,11 @@ public final class SubnetConflicts {
    * @param foreignRoutes ranges that belong to others, such as the networks of the hosts
    */
   public static List<Fault> check(
-      State state, NetworkSpec spec, @Nullable NetworkId self, List<Subnet> foreignRoutes) {
+      State seen, NetworkSpec spec, @Nullable NetworkId self, List<Subnet> foreignRoutes) {
     if (spec.pools().isEmpty()) {
       return List.of();
     }
+    State state = Confinement.whole(seen); // all scopes draw on the same addresses
     SubnetAllocator subnets = new SubnetAllocator(foreignRoutes);
     subnets.avoidHosts(state.nodes());
     for (Network network : state.networks()) {
@@ -48,7 +50,7 @@ public final class SubnetConflicts {
                 Fault.Code.IN_USE,
                 "pools[" + i + "].subnet",
                 wanted.toString(),
-                "another subnet: " + clash.text(other == null ? "" : other.name())));
+                !seen.confinedTo().isEmpty() && (other == null || seen.network(other.id()) == null) ? "another subnet, or none: this one is not available" : "another subnet: " + clash.text(other == null ? "" : other.name())));
       }
     }
     return faults;

@@ -1,5 +1,7 @@
 package io.swarm4j.network.ports;
 
+import io.swarm4j.model.Scope;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.PortSpec;
@@ -37,12 +39,18 @@ public final class PortConflicts {
    * @param port the port
    * @param holder who has it
    * @param mode how that one publishes it
+   * @param scope the scope that asks for the port
    */
-  public record Conflict(int index, PortSpec port, Service holder, PublishMode mode) {
+  public record Conflict(int index, PortSpec port, Service holder, PublishMode mode, String scope) {
+
+    /** For the default scope. */
+    public Conflict(int index, PortSpec port, Service holder, PublishMode mode) {
+      this(index, port, holder, mode, Scope.DEFAULT);
+    }
 
     /** The refusal in Docker's words. */
     public String message() {
-      return text(port.published(), holder.name(), holder.id(), mode);
+      return text(port.published(), scope, holder, mode);
     }
 
     /** The same as a fault of the service's spec. */
@@ -53,6 +61,14 @@ public final class PortConflicts {
           Integer.toString(port.published()),
           "another port: " + message());
     }
+  }
+
+  /** What a scope is told of a port that is taken: a tenant learns no name of another scope. */
+  public static String text(int port, String scope, @Nullable Service holder, PublishMode mode) {
+    if (holder == null || !(scope.isEmpty() || scope.equals(holder.scope()))) {
+      return "port '" + port + "' is not available; leave the port out to get a free one";
+    }
+    return text(port, scope.isEmpty() ? holder.qualifiedName() : holder.name(), holder.id(), mode);
   }
 
   /** Docker's words for a port that is taken. */
@@ -122,15 +138,15 @@ public final class PortConflicts {
             .collect(Collectors.groupingBy(i -> ports.get(i).published()));
     List<Conflict> found = new ArrayList<>();
     Set<Integer> done = new HashSet<>();
-    for (Service other : state.services()) {
+    for (Service other : Confinement.publishers(state, byNumber.keySet())) {
       if (other.isRemoved() || other.id().equals(self)) {
         continue;
       }
-      ServiceSpec next = changed.apply(other);
+      ServiceSpec next = other.scope().equals(state.confinedTo()) ? changed.apply(other) : null;
       for (PortSpec taken : next == null ? portsOf(other) : next.endpoint().ports()) {
         for (int i : byNumber.getOrDefault(taken.published(), List.of())) {
           if (conflict(ports.get(i), taken) && done.add(i)) {
-            found.add(new Conflict(i, ports.get(i), other, taken.publishMode()));
+            found.add(new Conflict(i, ports.get(i), other, taken.publishMode(), state.confinedTo()));
           }
         }
       }

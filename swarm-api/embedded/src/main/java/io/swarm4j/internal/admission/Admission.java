@@ -337,6 +337,12 @@ public final class Admission {
         "false: ingress network ("
             + (ingress == null ? "" : ingress.id())
             + ") is already present");
+    check.that(
+        !spec.ingress() || state.confinedTo().isEmpty(),
+        Fault.Code.UNSUPPORTED,
+        "ingress",
+        true,
+        "false: the ingress network is the operator's");
     check.addAll(surroundings.check(state, spec, null));
     check.orThrow();
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.store.Confinement;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
@@ -48,7 +49,7 @@ public final class ReferenceWarnings {
         .map(wish -> NetworkLookup.find(state, wish.network()))
         .filter(Objects::nonNull)
         .filter(network -> state.network(network.id()) == null)
-        .filter(network -> state.nodes().stream().noneMatch(node -> has(node, network)))
+        .filter(network -> Confinement.whole(state).nodes().stream().noneMatch(node -> has(node, network)))
         .map(network -> warning(spec.name(), network.name()))
         .toList();
   }

@@ -34,7 +34,7 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   }
 
   private CompletionStage<Boolean> removeIfUnused(String name) {
-    View view = host.known();
+    View view = host.confined().known(); // the volumes of tenants have other names on nodes
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();
     if (!users.isEmpty()) {

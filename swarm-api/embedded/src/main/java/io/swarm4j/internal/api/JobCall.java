@@ -141,6 +141,7 @@ final class JobCall {
       return "the call is over";
     }
     if (tx.serviceNamed(job) == null
+        && !host.isTenant()
         && (isDeclaredHere() || DeclaredServices.isExpected(tx, job))) {
       return "the leader has not created the declared job; if it refuses to, its log says why";
     }

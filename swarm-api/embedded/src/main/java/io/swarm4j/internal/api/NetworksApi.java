@@ -180,12 +180,17 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public List<PoolUsage> usage(String network) {
-    return Holdings.of(host.view()).usage(get(network));
+    return holdings().usage(get(network));
   }
 
   @Override
   public SortedMap<Ip, List<Id>> holders(String network) {
-    return Holdings.of(host.view()).of(get(network).id());
+    return holdings().of(get(network).id());
+  }
+
+  /** Tenants hold addresses of the operator's ingress network, too. */
+  private Holdings holdings() {
+    return Holdings.of((host.isTenant() ? host : host.whole()).view());
   }
 
   @Override

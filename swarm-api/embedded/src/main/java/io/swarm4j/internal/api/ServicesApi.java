@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.Convergence;
 import io.swarm4j.ImagePin;
 import io.swarm4j.ImageResolver;
@@ -356,6 +357,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public ServiceAccount explain(Service service, View state) {
+    if (host.isTenant() && !service.scope().equals(host.scope())) {
+      throw new NotFoundException("scope " + host.scope() + " has no such service");
+    }
     return host.present(state, service, Tally.MOMENT).account(service);
   }
 

@@ -47,8 +47,7 @@ public record TasksApi(Host host) implements Tasks {
   public Explanation explain(Task task, View state) {
     PlacementModels placement = host.placement();
     Instant now = host.options().time().now();
-    return placement
-        .explain(task, state, now)
+    return PlacementModels.shown(placement.explain(task, state, now), state)
         .withAccount(new TaskStanding(state, placement, now).account(task));
   }
 

@@ -38,9 +38,10 @@ final class Blockers {
       return "";
     }
     for (Dependency dependency : service.spec().task().dependsOn()) {
-      Service other = view.serviceNamed(dependency.service());
+      View own = view.in(service.scope());
+      Service other = own.serviceNamed(dependency.service());
       String failure = other == null ? "" : failure(view, other, seen);
-      if (!failure.isEmpty() && !DependencyGate.isMet(view, dependency) && waits(view, service)) {
+      if (!failure.isEmpty() && !DependencyGate.isMet(own, dependency) && waits(view, service)) {
         return "it depends on " + dependency.service() + ": " + failure;
       }
     }

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.explain;
 
+import io.swarm4j.store.Confinement;
 import io.swarm4j.Convergence;
 import io.swarm4j.Convergence.Problem;
 import io.swarm4j.PortProblem;
@@ -37,6 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Convergences(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now, Duration steady) {
+
+  public Convergences {
+    view = Confinement.withNodes(view);
+  }
 
   /** Where a service stands, and why. */
   private record Verdict(

@@ -95,7 +95,8 @@ public final class LeavingTasks {
   }
 
   private LeavingTask leaving(Task task, Stage stage, String to, String text) {
-    return new LeavingTask(task.id(), view.nameOf(task), stage, to, text);
+    String scope = task.scope().isEmpty() ? "" : task.scope() + "/";
+    return new LeavingTask(task.id(), scope + view.nameOf(task), stage, to, text);
   }
 
   private LeavingTask leaving(Task task) {

@@ -1,5 +1,8 @@
 package io.swarm4j.internal.explain;
 
+import java.util.Objects;
+import io.swarm4j.model.Node;
+import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Resources;
@@ -41,8 +44,8 @@ public final class PlacementModels {
 
   /** Asks all filters about all nodes for a task. */
   public Explanation explain(Task task, View seen, Instant now) {
-    if (seen.service(task.serviceId()) == null) {
-      throw NotFoundException.of("task", task.id().toString());
+    if (!seen.confinedTo().isEmpty() && seen.service(task.serviceId()) == null) {
+      throw new NotFoundException("scope " + seen.confinedTo() + " has no such task");
     }
     View view = Confinement.whole(seen);
     Model model = model(view);
@@ -52,6 +55,24 @@ public final class PlacementModels {
       }
       return model.engine.explain(task, view, now);
     }
+  }
+
+  /** An explanation with the nodes as a view shows them, and no count of what it hides. */
+  public static Explanation shown(Explanation whole, View view) {
+    if (view.confinedTo().isEmpty()) {
+      return whole;
+    }
+    List<Verdict> verdicts = whole.verdicts().stream().map(each -> shown(each, view)).toList();
+    return new Explanation(
+        whole.task(), verdicts, whole.summary(), whole.reason(), whole.remedies(), whole.account());
+  }
+
+  private static Verdict shown(Verdict verdict, View view) {
+    Node node = Objects.requireNonNull(view.node(verdict.node().id()));
+    return verdict instanceof Verdict.Suits suits
+        ? new Verdict.Suits(
+            node, suits.recentFailures(), 0, suits.tasksOfService(), suits.tasksOfService())
+        : new Verdict.Refused(node, ((Verdict.Refused) verdict).refusals());
   }
 
   /** The processors and memory that the tasks on a node reserve. */

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.explain;
 
+import io.swarm4j.store.Confinement;
 import io.swarm4j.event.Relocation;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Node;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * @param now the present time
  */
 public record TaskStanding(View view, PlacementModels placement, Instant now) {
+
+  public TaskStanding {
+    view = Confinement.withNodes(view);
+  }
 
   /** What can be said of a task. */
   public Account account(Task task) {

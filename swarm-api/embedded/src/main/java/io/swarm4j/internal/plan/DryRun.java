@@ -201,7 +201,7 @@ public final class DryRun implements AutoCloseable {
           if (service != null) {
             moves.add(
                 new ServiceMoves(
-                    service.name(),
+                    service.qualifiedName(),
                     Tally.wanted(store.view(), service),
                     course.fewestRunning,
                     course.steps));

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.plan;
 
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.MovePlan;
 import io.swarm4j.MovePlan.ServiceMoves;
 import io.swarm4j.RebalancePlan;
@@ -33,19 +34,18 @@ public final class RebalancePlanner {
   private RebalancePlanner() {}
 
   public static RebalancePlan plan(State state, PlacementOptions placement, Instant now) {
-    Map<String, List<Step>> steps = new LinkedHashMap<>();
+    Map<ServiceId, List<Step>> steps = new LinkedHashMap<>();
     Map<NodeId, Integer> gains = new LinkedHashMap<>();
     for (Move move : BalancingMoves.find(state, placement, Set.of(), now)) {
       Task task = Objects.requireNonNull(state.task(move.task()));
-      Service service = Objects.requireNonNull(state.service(task.serviceId()));
-      List<Step> ofService = steps.computeIfAbsent(service.name(), any -> new ArrayList<>());
+      List<Step> ofService = steps.computeIfAbsent(task.serviceId(), any -> new ArrayList<>());
       ofService.add(step(state, task, Action.START, move.to()));
       ofService.add(step(state, task, Action.STOP, move.from()));
       gains.merge(move.to(), 1, Integer::sum);
       gains.merge(move.from(), -1, Integer::sum);
     }
     List<ServiceMoves> services = new ArrayList<>();
-    steps.forEach((name, list) -> services.add(service(state, name, list)));
+    steps.forEach((id, list) -> services.add(service(Objects.requireNonNull(state.service(id)), list)));
     return new RebalancePlan(
         state.revision(),
         new MovePlan(null, 0, null, List.of(), services, List.of(), ""),
@@ -58,16 +58,16 @@ public final class RebalancePlanner {
         Duration.ZERO, action, task.slot(), node, known == null ? "" : known.hostname());
   }
 
-  private static ServiceMoves service(State state, String name, List<Step> steps) {
+  private static ServiceMoves service(Service service, List<Step> steps) {
     steps.sort(Comparator.comparing(Step::slot)); // stable
-    ServiceSpec spec = Objects.requireNonNull(state.serviceNamed(name)).spec();
+    ServiceSpec spec = service.spec();
     int wanted = spec.mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : 0;
     int missing =
         spec.effectiveUpdate().order() == UpdateOrder.START_FIRST
             ? 0
             : Math.min(
                 steps.size() / 2, MovePolicy.orDefault(spec.labels()).maxMissing().of(wanted));
-    return new ServiceMoves(name, wanted, wanted - missing, steps);
+    return new ServiceMoves(service.qualifiedName(), wanted, wanted - missing, steps);
   }
 
   private static List<NodeTasks> nodes(State state, Map<NodeId, Integer> gains) {
