@@ -1,0 +1,161 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import io.swarm4j.model.Scope;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.store.View;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What a tenant must not find: objects of every kind in another scope and in the default scope, and
+ * labels of nodes and of the swarm. Each has the word {@value #MARK} in it.
+ */
+final class OtherScopes {
+  private static final String MARK = "hidden";
+  private static final int PREFIX = 12;
+  private static final String STACK =
+      """
+      services:
+        db:
+          image: hidden:1
+          ports: ["80"]
+          volumes: ["data:/data"]
+      volumes: {data: {}}
+      """;
+
+  private final SimSwarm sim;
+  private final List<Swarm> scopes;
+  private final Set<String> keys = new TreeSet<>();
+  private final Set<String> marks = new TreeSet<>(Set.of(MARK));
+  private int changes;
+
+  OtherScopes(SimSwarm sim) {
+    this.sim = sim;
+    Swarm root = sim.swarm;
+    scopes = List.of(root.scopes().open(""), root.scopes().create(MARK, ScopeQuota.NONE));
+    root.nodes().update("w1", spec -> spec.withLabels(Map.of(MARK, MARK)));
+    var cluster = root.view().cluster();
+    root.update(cluster.meta().version(), cluster.spec().withLabels(Map.of(MARK, MARK)));
+    for (Swarm scope : scopes) {
+      scope.stacks().deployText(STACK, ComposeOptions.of(MARK));
+      scope.secrets().create(SecretSpec.of(MARK, MARK));
+      scope.configs().create(ConfigSpec.of(MARK, MARK));
+      scope.services().create(ServiceSpec.of("web", MARK).withSecret(MARK));
+      scope
+          .services()
+          .create(ServiceSpec.of(MARK, MARK).withMode(new ServiceMode.ReplicatedJob(1, 1)));
+    }
+    sim.pass(SimSwarm.LONG);
+    keys.addAll(List.of(MARK, "hidden_db", "hidden_db.1", "hidden_default", "hidden@1"));
+    keys.addAll(List.of("db", "hidden_data"));
+    objects(root.view()).forEach(object -> marks.add(object.id().toString()));
+    root.view().nodes().forEach(node -> marks.remove(node.id().toString()));
+    marks.remove(cluster.id().toString());
+    for (Swarm scope : scopes) {
+      for (StoreObject object :
+          List.of(
+              scope.services().get("hidden_db"),
+              scope.services().get(MARK),
+              scope.tasks().get("hidden_db.1"),
+              scope.networks().get("hidden_default"),
+              scope.secrets().get(MARK),
+              scope.configs().get(MARK),
+              scope.volumes().get("hidden_data"))) {
+        String id = object.id().toString();
+        keys.add(id);
+        if (!object.scope().isEmpty()) {
+          keys.add(id.substring(0, PREFIX));
+        }
+      }
+    }
+  }
+
+  /** Names, ids and id prefixes. */
+  Set<String> keys() {
+    return keys;
+  }
+
+  /** A key of the same form that means nothing. */
+  static String unknownLike(String key) {
+    if (!key.matches("[0-9a-z]{" + PREFIX + ",}")) {
+      return key.replace(MARK, "absent").replace("db", "zz");
+    }
+    return key.substring(0, 8) + (key.charAt(8) == 'x' ? 'y' : 'x') + key.substring(9);
+  }
+
+  /** The other tenant's API. */
+  Swarm tenant() {
+    return scopes.get(1);
+  }
+
+  /** All that is not the walking tenant's, nodes and the swarm's settings included. */
+  static List<StoreObject> objects(View whole) {
+    List<StoreObject> all = new ArrayList<>();
+    List.of("", MARK).forEach(scope -> whole.in(scope).objects().forEach(all::add));
+    all.removeIf(object -> object instanceof Scope scope && !scope.name().equals(MARK));
+    return all;
+  }
+
+  /** Gives watches and the history something to tell. */
+  void change() {
+    Map<String, String> labels = Map.of(MARK, Integer.toString(++changes));
+    for (Swarm scope : scopes) {
+      var unused =
+          scope.as(MARK, () -> scope.services().update("web", spec -> spec.withLabels(labels)));
+    }
+    sim.nodes().update("w1", spec -> spec.withLabels(labels));
+    sim.time.settle();
+  }
+
+  /** Fails if anything in a result is of the others, apart from the key that was asked for. */
+  void assertNothingIn(Object result, String key, String call) {
+    StringBuilder all = new StringBuilder();
+    print(result, all);
+    String text = all.toString().replace(key, "");
+    assertThat(marks.stream().filter(text::contains).toList())
+        .as("what %s shows for %s: %s", call, key, text)
+        .isEmpty();
+  }
+
+  /** Everything that can be reached from a value; {@code toString} leaves things out. */
+  private static void print(Object value, StringBuilder out) {
+    if (value instanceof View view) {
+      print(view.objects(), out);
+      print(view.in(MARK).objects(), out);
+      print(view.in("").objects(), out);
+    } else if (value instanceof Iterable<?> all && !(value instanceof Path)) {
+      all.forEach(each -> print(each, out));
+    } else if (value instanceof Map<?, ?> map) {
+      print(map.keySet(), out);
+      print(map.values(), out);
+    } else if (value instanceof Optional<?> optional) {
+      print(optional.orElse(null), out);
+    } else if (value instanceof Record && !(value instanceof Id)) {
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        try {
+          component.getAccessor().setAccessible(true);
+          print(component.getAccessor().invoke(value), out);
+        } catch (ReflectiveOperationException failure) {
+          throw new AssertionError(failure);
+        }
+      }
+    } else {
+      out.append(value).append(' ');
+    }
+  }
+}

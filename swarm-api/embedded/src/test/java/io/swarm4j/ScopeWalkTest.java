@@ -1,0 +1,215 @@
+package io.swarm4j;
+
+import static io.swarm4j.SimSwarm.LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.store.View;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Calls every method of the Java API as one tenant, with the names, ids and id prefixes of another
+ * and of the operator. A new method fails here until it has a decision.
+ */
+@Tag("slow")
+class ScopeWalkTest {
+  private enum Decision {
+    /** Refuses a tenant. */
+    CLOSED,
+    /** Returns a part of the API, whose methods are walked in turn. */
+    PART,
+    /** Shows and changes nothing of others, and answers for their keys as for unknown ones. */
+    CONFINED
+  }
+
+  /** By type and name, without {@code Async}. */
+  private static final Map<String, Decision> DECISIONS = new TreeMap<>();
+
+  static {
+    decide(Decision.CLOSED, Swarm.class, "audit auditReport counts doctor faults finishUpgrade");
+    decide(Decision.CLOSED, Swarm.class, "nodes rebalance scopes update");
+    decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
+    decide(Decision.PART, Swarm.class, "services stacks tasks volumes");
+    decide(Decision.PART, Services.class, "asGiven");
+    confined(Swarm.class, "as await close imageResolver knownView name nameServers nodeAddresses");
+    confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
+    confined(Services.class, "apply await awaitConverged create explain get health image list");
+    confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
+    confined(Tasks.class, "attach exec explain get kill list logs signal stop");
+    confined(Jobs.class, "await call cancel next result run runs");
+    confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");
+    confined(Stacks.class, "tasks warnings");
+    confined(Networks.class, "addPool create get holders list remove usage");
+    confined(Secrets.class, "addVersion create get list remove rotate updateLabels users");
+    confined(Configs.class, "addVersion create get list remove rotate updateLabels users");
+    confined(SwarmVolumes.class, "explain get list release");
+    confined(History.class, "at between during firstRevision firstTime of ofNode ofService ofTask");
+  }
+
+  private static void confined(Class<?> type, String methods) {
+    decide(Decision.CONFINED, type, methods);
+  }
+
+  private static void decide(Decision decision, Class<?> type, String methods) {
+    for (String method : methods.split(" ", -1)) {
+      DECISIONS.put(type.getSimpleName() + "." + method, decision);
+    }
+  }
+
+  private final SimSwarm sim = SimSwarm.workers(1);
+  private final OtherScopes others = new OtherScopes(sim);
+  private final Set<String> walked = new TreeSet<>();
+  private Swarm tenant;
+  private int tenants;
+
+  @AfterEach
+  void close() {
+    sim.close();
+  }
+
+  @Test
+  void aTenantReadsAndChangesNothingOfOthers() {
+    signUp();
+    walk(Swarm.class, swarm -> swarm);
+
+    assertThat(walked).containsExactlyElementsOf(DECISIONS.keySet());
+  }
+
+  /** A new tenant with a service of its own; the others change something after it has come. */
+  private void signUp() {
+    if (tenant != null) {
+      sim.swarm.scopes().remove(tenant.scope());
+    }
+    tenant = sim.swarm.scopes().create("tenant" + ++tenants, ScopeQuota.NONE);
+    tenant.services().create(ServiceSpec.of("web", "web:1"));
+    others.change();
+  }
+
+  private void walk(Class<?> type, Function<Swarm, Object> part) {
+    List<Method> methods =
+        Arrays.stream(type.getMethods())
+            .filter(method -> !Modifier.isStatic(method.getModifiers()))
+            .filter(method -> !isOfObject(method))
+            .sorted(Comparator.comparing(Method::toString))
+            .toList();
+    for (Method method : methods) {
+      String name = type.getSimpleName() + "." + method.getName().replaceAll("Async$", "");
+      Decision decision = DECISIONS.get(name);
+      assertThat(decision).as("the decision for %s: may a tenant call it?", method).isNotNull();
+      boolean first = walked.add(name);
+      if (decision == Decision.PART) {
+        if (first && method.getReturnType() != type) {
+          walk(method.getReturnType(), swarm -> partOf(method, part.apply(swarm)));
+        }
+      } else if (decision == Decision.CLOSED) {
+        assertThat(call(method, part, "", 0))
+            .as("%s", method)
+            .startsWith(PermissionDeniedException.class.getName());
+      } else {
+        confined(method, part);
+      }
+    }
+  }
+
+  private static boolean isOfObject(Method method) {
+    return Stream.of(Object.class.getMethods())
+        .anyMatch(
+            own ->
+                own.getName().equals(method.getName())
+                    && Arrays.equals(own.getParameterTypes(), method.getParameterTypes()));
+  }
+
+  private Object partOf(Method method, Object owner) {
+    try {
+      return method.invoke(owner, new WalkArguments(sim, tenant, others, "thing", 0).of(method));
+    } catch (ReflectiveOperationException failure) {
+      throw new AssertionError(method.toString(), failure);
+    }
+  }
+
+  private void confined(Method method, Function<Swarm, Object> part) {
+    call(method, part, "web", 0);
+    for (int variant = 0; variant < WalkArguments.variants(method); variant++) {
+      for (String key : others.keys()) {
+        assertThat(call(method, part, key, variant))
+            .as("%s with %s, variant %d", method, key, variant)
+            .isEqualTo(call(method, part, OtherScopes.unknownLike(key), variant));
+      }
+    }
+  }
+
+  /** Calls a method, checks what it showed and changed, and returns how it ended. */
+  private String call(Method method, Function<Swarm, Object> part, String key, int variant) {
+    WalkArguments arguments = new WalkArguments(sim, tenant, others, key, variant);
+    Object[] values = arguments.of(method);
+    View before = sim.swarm.view();
+    List<Object> shown = new ArrayList<>();
+    String outcome = "returned";
+    Object result = null;
+    try {
+      result = settled(method.invoke(part.apply(tenant), values));
+      shown.add(result);
+    } catch (InvocationTargetException | CompletionException failure) {
+      outcome = failure.getCause().toString();
+      shown.add(outcome);
+    } catch (IllegalAccessException failure) {
+      throw new AssertionError(failure);
+    }
+    sim.time.settle();
+    boolean wrote = sim.swarm.view().revision() != before.revision();
+    if (wrote) {
+      assertThat(OtherScopes.objects(sim.swarm.view()))
+          .as("after %s with %s", method, key)
+          .isEqualTo(OtherScopes.objects(before));
+    }
+    if (result instanceof AutoCloseable stream) {
+      others.change();
+      shown.add(result instanceof Logs logs ? lines(logs) : "");
+      Closeables.quietly(stream);
+    }
+    shown.add(arguments.received());
+    others.assertNothingIn(shown, key, method.toString());
+    outcome = outcome.replace(key, key.isEmpty() ? "" : "KEY").replace(tenant.scope(), "TENANT");
+    if (wrote) {
+      signUp();
+    }
+    return outcome;
+  }
+
+  private Object settled(Object result) {
+    if (!(result instanceof CompletionStage<?> stage)) {
+      return result;
+    }
+    CompletableFuture<?> future = stage.toCompletableFuture();
+    assertThat(sim.time.runUntil(future::isDone, LONG.plus(Duration.ofMinutes(1)))).isTrue();
+    return future.join();
+  }
+
+  private static List<Object> lines(Logs logs) {
+    List<Object> lines = new ArrayList<>();
+    logs.forEachRemaining(lines::add);
+    return lines;
+  }
+}
