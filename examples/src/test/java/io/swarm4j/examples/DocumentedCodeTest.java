@@ -46,6 +46,7 @@ class DocumentedCodeTest {
           Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),
           Map.entry("docs/processes.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
+          Map.entry("docs/scopes.md", TESTS + "ScopesPageTest.java"),
           Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),
           Map.entry("docs/testing.md", "examples/projects/services"));
 

@@ -2,11 +2,10 @@ package io.swarm4j;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
-import io.swarm4j.model.Scope;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceMode;
@@ -14,6 +13,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.store.View;
 import java.lang.reflect.RecordComponent;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

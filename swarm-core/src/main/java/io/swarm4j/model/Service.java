@@ -130,7 +130,9 @@ public record Service(
     return spec.name();
   }
 
-  /** The name that tells it from those of other scopes: {@code acme/web}, by default {@code web}. */
+  /**
+   * The name that tells it from those of other scopes: {@code acme/web}, by default {@code web}.
+   */
   public String qualifiedName() {
     return scope().isEmpty() ? name() : scope() + "/" + name();
   }

@@ -86,7 +86,9 @@ public final class DependencyGate implements Reconciler {
       touched.stream()
           .map(tx::service)
           .filter(Objects::nonNull)
-          .flatMap(service -> dependents.getOrDefault(key(service.scope(), service.name()), Set.of()).stream())
+          .flatMap(
+              service ->
+                  dependents.getOrDefault(key(service.scope(), service.name()), Set.of()).stream())
           .distinct()
           .forEach(dependent -> review(dependent, tx));
     }
@@ -106,7 +108,8 @@ public final class DependencyGate implements Reconciler {
   private Waiting index(Dependent dependent, State state) {
     ServiceSpec spec = spec(state, dependent);
     List<Dependency> dependencies = spec == null ? List.of() : spec.task().dependsOn();
-    List<String> names = dependencies.stream().map(each -> key(dependent.scope(), each.service())).toList();
+    List<String> names =
+        dependencies.stream().map(each -> key(dependent.scope(), each.service())).toList();
     for (String name : names) {
       dependents.computeIfAbsent(name, any -> new LinkedHashSet<>()).add(dependent);
     }

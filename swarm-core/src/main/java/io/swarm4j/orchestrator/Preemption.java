@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes room for tasks that no node takes, by ending tasks of services with a lower priority: as
- * many as their services may miss, and only those whose end gives the waiting task its place. A tenant's task ends only tasks of its own scope.
+ * many as their services may miss, and only those whose end gives the waiting task its place. A
+ * tenant's task ends only tasks of its own scope.
  */
 @Internal
 public final class Preemption implements Reconciler {
@@ -202,7 +203,8 @@ public final class Preemption implements Reconciler {
             tx,
             chosen ->
                 chosen.stream().map(Task::serviceId).noneMatch(neighbors::contains)
-                    && (task.scope().isEmpty() || chosen.stream().allMatch(other -> other.scope().equals(task.scope())))
+                    && (task.scope().isEmpty()
+                        || chosen.stream().allMatch(other -> other.scope().equals(task.scope())))
                     && mayEnd(tx, chosen, priority, spare),
             other -> priority(tx, other));
     Service service = Objects.requireNonNull(tx.service(task.serviceId()));
@@ -210,7 +212,9 @@ public final class Preemption implements Reconciler {
       Service other = Objects.requireNonNull(tx.service(victim.serviceId()));
       String detail =
           MADE_ROOM
-              + (victim.scope().equals(task.scope()) ? service.name() + "." + task.slot() : "a task of the operator")
+              + (victim.scope().equals(task.scope())
+                  ? service.name() + "." + task.slot()
+                  : "a task of the operator")
               + ", which has priority "
               + priority
               + " over "

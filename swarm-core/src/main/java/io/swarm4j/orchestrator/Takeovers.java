@@ -224,8 +224,7 @@ public final class Takeovers {
       }
       Optional<Dependency> awaited =
           unmet.computeIfAbsent(
-              next.specVersion(),
-              any -> Optional.ofNullable(Dependencies.unmet(tx, next)));
+              next.specVersion(), any -> Optional.ofNullable(Dependencies.unmet(tx, next)));
       say(tx, next, awaited.map(Dependencies::text).orElse(""));
       if (awaited.isEmpty() && (spare > 0 || !takeover.isMove())) {
         takeOver(tx, takeover, predecessors(tx, next));

@@ -1,12 +1,8 @@
 package io.swarm4j.store;
 
-import io.swarm4j.model.Service;
-import io.swarm4j.model.Id;
-import java.util.TreeSet;
-import java.util.Set;
-import java.util.Collection;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Id;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Node;
@@ -16,13 +12,17 @@ import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,9 @@ public final class Confinement {
    * Those nodes must not reach a tenant.
    */
   public static View withNodes(View view) {
-    return view.confinement().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
+    return view.confinement().isTenant()
+        ? view.under(new Confinement(view.confinedTo(), true))
+        : view;
   }
 
   /** The services of all scopes that may hold one of some published ports. */

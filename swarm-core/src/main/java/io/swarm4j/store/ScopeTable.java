@@ -1,18 +1,18 @@
 package io.swarm4j.store;
 
-import io.swarm4j.model.Service;
-import io.swarm4j.model.PortSpec;
-import java.util.function.Consumer;
-import java.util.HashSet;
-import java.util.Set;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,14 +21,20 @@ import org.jspecify.annotations.Nullable;
  * tasks are found through their services. Immutable.
  *
  * @param members name of a scope -> simple name of a type -> ids of such objects in that scope
- * @param publishers port number -> services of any scope that publish it or once did; published ports are the one name space that all scopes share
+ * @param publishers port number -> services of any scope that publish it or once did; published
+ *     ports are the one name space that all scopes share
  */
 record ScopeTable(
     PersistentMap<ScopeId, Scope> byId,
     PersistentMap<String, Scope> byName,
-    PersistentMap<String, PersistentMap<String, PersistentSet<Id>>> members, PersistentMap<Integer, PersistentSet<Id>> publishers) {
+    PersistentMap<String, PersistentMap<String, PersistentSet<Id>>> members,
+    PersistentMap<Integer, PersistentSet<Id>> publishers) {
   static final ScopeTable EMPTY =
-      new ScopeTable(PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+      new ScopeTable(
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty());
 
   /** Whether everything belongs to the default scope. */
   boolean isEmpty() {
@@ -42,8 +48,10 @@ record ScopeTable(
       return this;
     } else if (object instanceof Scope scope) {
       return change.after() == null
-          ? new ScopeTable(byId.remove(scope.id()), byName.remove(scope.name()), members, publishers)
-          : new ScopeTable(byId.put(scope.id(), scope), byName.put(scope.name(), scope), members, publishers);
+          ? new ScopeTable(
+              byId.remove(scope.id()), byName.remove(scope.name()), members, publishers)
+          : new ScopeTable(
+              byId.put(scope.id(), scope), byName.put(scope.name(), scope), members, publishers);
     }
     return withMember(change).withPorts(change);
   }
@@ -59,7 +67,10 @@ record ScopeTable(
     ids = change.after() == null ? ids.remove(object.id()) : ids.add(object.id());
     var kinds = ids.isEmpty() ? kinds(scope).remove(kind) : kinds(scope).put(kind, ids);
     return new ScopeTable(
-        byId, byName, kinds.isEmpty() ? members.remove(scope) : members.put(scope, kinds), publishers);
+        byId,
+        byName,
+        kinds.isEmpty() ? members.remove(scope) : members.put(scope, kinds),
+        publishers);
   }
 
   private ScopeTable withPorts(Change change) {

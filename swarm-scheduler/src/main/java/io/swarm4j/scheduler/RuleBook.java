@@ -17,8 +17,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which services have rules for which others, by scope and name. A change touches only the groups that it
- * concerns, so its cost does not depend on how many other services have rules.
+ * Which services have rules for which others, by scope and name. A change touches only the groups
+ * that it concerns, so its cost does not depend on how many other services have rules.
  */
 final class RuleBook {
   private final ClusterModel model;
@@ -148,7 +148,12 @@ final class RuleBook {
 
   private static Set<String> mentioned(TaskGroup group) {
     Set<String> names = new LinkedHashSet<>();
-    group.spec.task().placement().affinities().forEach(rule -> names.add(key(group, rule.service())));
+    group
+        .spec
+        .task()
+        .placement()
+        .affinities()
+        .forEach(rule -> names.add(key(group, rule.service())));
     return names;
   }
 

@@ -1,11 +1,11 @@
 package io.swarm4j.assembly.internal;
 
-import io.swarm4j.model.Scope;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
@@ -26,10 +26,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
  * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
- * re-specified since in its scope ({@link RecentChanges}): progress of tasks, nodes and roll-outs does not matter. Else a change of one
- * object is judged on the newest state (readmission), so that a client that writes through this
- * manager without pause does not keep others from it; with any other request, or if that judgement
- * is no, the other manager catches up and runs the request again.
+ * re-specified since in its scope ({@link RecentChanges}): progress of tasks, nodes and roll-outs
+ * does not matter. Else a change of one object is judged on the newest state (readmission), so that
+ * a client that writes through this manager without pause does not keep others from it; with any
+ * other request, or if that judgement is no, the other manager catches up and runs the request
+ * again.
  *
  * <p>A request that is sent again because its answer was lost finds its objects changed, and its
  * sender has seen by its number that it was carried out. On the leader's loop only.

@@ -72,7 +72,8 @@ final class RecentChanges {
     return read.stream().allMatch(area -> request.base() >= last.getOrDefault(area, unknownUntil))
         && !(tx instanceof StoreTransaction turn
             && turn.journal().stream()
-                .anyMatch(change -> kind.test(change) && !Collections.disjoint(read, areas(change))));
+                .anyMatch(
+                    change -> kind.test(change) && !Collections.disjoint(read, areas(change))));
   }
 
   private static List<String> areas(Change change) {

@@ -206,7 +206,8 @@ public final class VolumeClaims {
     VolumeId id = VolumeId.of(task.scope(), filled, node.id());
     Volume here = tx.volume(id);
     if (here == null) {
-      here = new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
+      here =
+          new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
         && slot.number() >= MOST_OF_JOB) {

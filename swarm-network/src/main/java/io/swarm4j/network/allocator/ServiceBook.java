@@ -204,9 +204,7 @@ final class ServiceBook {
     if (assignment instanceof Assignment.Refused refused) {
       Service holder = state.service(refused.holder());
       return PortConflicts.text(
-          refused.port().published(),
-service.scope(), holder,
-          refused.mode());
+          refused.port().published(), service.scope(), holder, refused.mode());
     }
     return "all ports from "
         + PortAllocator.DYNAMIC_FIRST

@@ -1,12 +1,12 @@
 package io.swarm4j.network.ipam;
 
-import io.swarm4j.store.Confinement;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +50,9 @@ public final class SubnetConflicts {
                 Fault.Code.IN_USE,
                 "pools[" + i + "].subnet",
                 wanted.toString(),
-                !seen.confinedTo().isEmpty() && (other == null || seen.network(other.id()) == null) ? "another subnet, or none: this one is not available" : "another subnet: " + clash.text(other == null ? "" : other.name())));
+                !seen.confinedTo().isEmpty() && (other == null || seen.network(other.id()) == null)
+                    ? "another subnet, or none: this one is not available"
+                    : "another subnet: " + clash.text(other == null ? "" : other.name())));
       }
     }
     return faults;

@@ -1,15 +1,15 @@
 package io.swarm4j.network.ports;
 
-import io.swarm4j.model.Scope;
-import io.swarm4j.store.Confinement;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -146,7 +146,8 @@ public final class PortConflicts {
       for (PortSpec taken : next == null ? portsOf(other) : next.endpoint().ports()) {
         for (int i : byNumber.getOrDefault(taken.published(), List.of())) {
           if (conflict(ports.get(i), taken) && done.add(i)) {
-            found.add(new Conflict(i, ports.get(i), other, taken.publishMode(), state.confinedTo()));
+            found.add(
+                new Conflict(i, ports.get(i), other, taken.publishMode(), state.confinedTo()));
           }
         }
       }

@@ -1,12 +1,12 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.store.Confinement;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,9 @@ public final class ReferenceWarnings {
         .map(wish -> NetworkLookup.find(state, wish.network()))
         .filter(Objects::nonNull)
         .filter(network -> state.network(network.id()) == null)
-        .filter(network -> Confinement.whole(state).nodes().stream().noneMatch(node -> has(node, network)))
+        .filter(
+            network ->
+                Confinement.whole(state).nodes().stream().noneMatch(node -> has(node, network)))
         .map(network -> warning(spec.name(), network.name()))
         .toList();
   }

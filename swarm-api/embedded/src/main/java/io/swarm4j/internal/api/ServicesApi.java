@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.model.NotFoundException;
 import io.swarm4j.Convergence;
 import io.swarm4j.ImagePin;
 import io.swarm4j.ImageResolver;
@@ -19,6 +18,7 @@ import io.swarm4j.internal.plan.DryRun;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.store.Confinement;
 import io.swarm4j.Convergence;
 import io.swarm4j.Convergence.Problem;
 import io.swarm4j.PortProblem;
@@ -20,6 +19,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.scheduler.BalancingMoves;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,8 +1,6 @@
 package io.swarm4j.internal.explain;
 
-import java.util.Objects;
 import io.swarm4j.model.Node;
-import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Resources;
@@ -10,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.scheduler.PlacementEngine;
 import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.scheduler.Verdict;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.lang.ref.SoftReference;
@@ -18,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.explain;
 
-import io.swarm4j.store.Confinement;
 import io.swarm4j.event.Relocation;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Node;
@@ -9,6 +8,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import io.swarm4j.volume.internal.VolumeHomes;

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.plan;
 
-import io.swarm4j.model.ServiceId;
 import io.swarm4j.MovePlan;
 import io.swarm4j.MovePlan.ServiceMoves;
 import io.swarm4j.RebalancePlan;
@@ -11,6 +10,7 @@ import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -45,7 +45,8 @@ public final class RebalancePlanner {
       gains.merge(move.from(), -1, Integer::sum);
     }
     List<ServiceMoves> services = new ArrayList<>();
-    steps.forEach((id, list) -> services.add(service(Objects.requireNonNull(state.service(id)), list)));
+    steps.forEach(
+        (id, list) -> services.add(service(Objects.requireNonNull(state.service(id)), list)));
     return new RebalancePlan(
         state.revision(),
         new MovePlan(null, 0, null, List.of(), services, List.of(), ""),

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.workers;
 
-import io.swarm4j.model.Scope;
 import io.swarm4j.formation.internal.Seats;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.model.Cluster;
@@ -8,6 +7,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
@@ -102,7 +102,9 @@ public final class DeclaredServices implements Reconciler {
   private void look(Transaction tx) {
     Map<String, Candidates> declared = declarations(tx);
     List<Service> workers =
-        tx.in(Scope.DEFAULT).services().stream().filter(service -> WorkerLabels.isWorker(service.spec())).toList();
+        tx.in(Scope.DEFAULT).services().stream()
+            .filter(service -> WorkerLabels.isWorker(service.spec()))
+            .toList();
     inUse = !decoded.isEmpty() || !workers.isEmpty();
     // Nodes that start together get equal shares, and one that replaces another keeps its workers.
     boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
@@ -196,7 +198,8 @@ public final class DeclaredServices implements Reconciler {
     if (spec.mode().isJob()) {
       FeatureGate.finishUpgrade(tx); // queues and concurrent runs need it
     }
-    new Admission(tx.in(Scope.DEFAULT), container -> List.of(), List.of()).declaredService(present, spec);
+    new Admission(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
+        .declaredService(present, spec);
     if (present != null && !replaces) {
       ServiceWrites.update(tx, present, spec);
       return;

@@ -2,9 +2,6 @@ package io.swarm4j.assembly.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.model.ScopeQuota;
-import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.Scope;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
@@ -13,6 +10,9 @@ import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
