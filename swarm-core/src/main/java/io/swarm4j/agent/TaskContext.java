@@ -4,6 +4,7 @@ import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import java.util.List;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param files secrets and configs that it may read
  * @param names looks up services by name
  * @param nodeAddress address of the node it runs on
+ * @param scope identity of the task's scope; null for the default scope. Unlike the name, no later
+ *     scope has it, so a runtime keeps volumes under it
  */
 public record TaskContext(
     Task task,
@@ -31,7 +34,21 @@ public record TaskContext(
     String hostname,
     List<TaskFile> files,
     NameResolver names,
-    String nodeAddress) {
+    String nodeAddress,
+    @Nullable ScopeId scope) {
+
+  /** One of the default scope. */
+  public TaskContext(
+      Task task,
+      ServiceSpec service,
+      String name,
+      Map<String, String> env,
+      String hostname,
+      List<TaskFile> files,
+      NameResolver names,
+      String nodeAddress) {
+    this(task, service, name, env, hostname, files, names, nodeAddress, null);
+  }
 
   /**
    * A secret or config as a file.

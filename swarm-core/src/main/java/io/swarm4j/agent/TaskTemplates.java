@@ -68,7 +68,8 @@ final class TaskTemplates implements Template.Values {
         hostname,
         files(assignment.files()),
         agent.names(),
-        agent.address());
+        agent.address(),
+        assignment.scope());
   }
 
   /** The generic resources that a task was given, as Docker tells it of them. */

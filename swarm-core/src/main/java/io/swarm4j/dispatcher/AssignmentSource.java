@@ -9,6 +9,7 @@ import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -35,12 +36,14 @@ final class AssignmentSource {
     if (!task.isDesiredAlive()) {
       spec = withStopGrace(spec, view.stopGraceOf(task));
     }
+    Scope scope = task.scope().isEmpty() ? null : view.scopeNamed(task.scope());
     return new Assignment(
         task,
         spec,
         view.nameOf(task),
         files(view, task, spec.task().container()),
-        task.isDesiredAlive() ? networks(view, task) : List.of());
+        task.isDesiredAlive() ? networks(view, task) : List.of(),
+        scope == null ? null : scope.id());
   }
 
   private static List<Network> networks(View view, Task task) {

@@ -18,7 +18,9 @@ import java.util.stream.Collectors;
  */
 final class ContainerLabels {
   static final String OWNER = "io.swarm4j.owner";
-  private static final String TASK = "io.swarm4j.task";
+  private static final String SCOPE = "io.swarm4j.scope";
+  private static final String SCOPE_ID = "io.swarm4j.scope.id";
+  static final String TASK = "io.swarm4j.task";
 
   /** Versions of secrets and configs, such as {@code secret:key@1,config:settings@2}. */
   private static final String PAYLOADS = "io.swarm4j.payloads";
@@ -38,6 +40,7 @@ final class ContainerLabels {
     Map<String, String> labels = new LinkedHashMap<>(context.service().task().container().labels());
     labels.put(OWNER, owner);
     labels.put(TASK, context.task().id().toString());
+    labels.putAll(ofScope(context));
     if (!context.files().isEmpty()) {
       labels.put(PAYLOADS, text(TaskFile.versions(context.files())));
     }
@@ -50,6 +53,13 @@ final class ContainerLabels {
       labels.put(REFERENCE + "node.id", context.task().nodeId().toString());
     }
     return labels;
+  }
+
+  /** Those that containers and volumes have for their scope; none for the default scope. */
+  static Map<String, String> ofScope(TaskContext context) {
+    return context.scope() == null
+        ? Map.of()
+        : Map.of(SCOPE, context.task().scope(), SCOPE_ID, context.scope().toString());
   }
 
   private static String text(List<PayloadVersion> payloads) {

@@ -8,11 +8,13 @@ import com.github.dockerjava.api.model.Driver;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.TmpfsOptions;
 import com.github.dockerjava.api.model.VolumeOptions;
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Mount;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,6 +23,30 @@ import java.util.function.Predicate;
 /** Mounts in the engine's terms. A missing source of a bind is the engine's to refuse. */
 final class ContainerMounts {
   private ContainerMounts() {}
+
+  /**
+   * The mounts of a task. An engine has one list of volumes for all scopes, so those of a named
+   * scope are {@code <scope>_<scope id>_<name>} there.
+   */
+  static List<Mount> of(TaskContext task) {
+    List<Mount> mounts = task.service().task().container().mounts();
+    return task.scope() == null
+        ? mounts
+        : mounts.stream().map(each -> inScope(each, task)).toList();
+  }
+
+  private static Mount inScope(Mount mount, TaskContext task) {
+    if (mount.type() != Mount.MountType.VOLUME) {
+      return mount;
+    }
+    Map<String, String> labels = new LinkedHashMap<>(mount.labels());
+    labels.putAll(ContainerLabels.ofScope(task));
+    String name = mount.source();
+    Mount labelled = mount.withLabels(labels);
+    return name == null || name.isEmpty()
+        ? labelled
+        : labelled.withSource(task.task().scope() + "_" + task.scope() + "_" + name);
+  }
 
   /** Fails a task that would see or be allowed too much, because its engine ignores an option. */
   static void requireKnown(List<Mount> mounts, EngineConnection engine) {

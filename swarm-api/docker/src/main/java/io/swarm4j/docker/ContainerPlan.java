@@ -124,7 +124,7 @@ record ContainerPlan(
             .withReadonlyRootfs(spec.readOnly())
             .withPrivileged(spec.privileges().privileged())
             .withCapAdd(capabilities(spec.privileges().capabilitiesAdd()))
-            .withCapDrop(capabilities(spec.privileges().capabilitiesDrop()))
+            .withCapDrop(capabilities(dropped()))
             .withDevices(
                 spec.privileges().devices().stream().map(Device::parse).toArray(Device[]::new))
             .withGroupAdd(spec.groups())
@@ -204,8 +204,17 @@ record ContainerPlan(
     return bindings;
   }
 
+  /** With raw sockets, the task of a scope could send under the addresses of others. */
+  private List<String> dropped() {
+    List<String> names = new ArrayList<>(spec().privileges().capabilitiesDrop());
+    if (context.scope() != null) {
+      names.add("NET_RAW"); // an engine keeps what a spec adds
+    }
+    return names;
+  }
+
   private static Capability[] capabilities(List<String> names) {
-    return names.stream().map(ContainerPlan::capability).toArray(Capability[]::new);
+    return names.stream().map(ContainerPlan::capability).distinct().toArray(Capability[]::new);
   }
 
   private static Capability capability(String name) {

@@ -146,17 +146,11 @@ final class DockerContainer extends SteppedContainer {
   }
 
   private void prepareNow(TaskContext task) throws InterruptedException {
-    String reference = task.service().task().container().image();
     image =
         runtime
             .retrying()
             .get(
-                () ->
-                    runtime.ensureImage(
-                        reference,
-                        task.service().registryLogin(),
-                        progress,
-                        cancel -> pull = cancel),
+                () -> runtime.ensureImage(task, progress, cancel -> pull = cancel),
                 () -> !abandoned);
     pull = null;
     if (abandoned) {

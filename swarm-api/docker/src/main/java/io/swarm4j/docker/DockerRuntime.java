@@ -14,7 +14,6 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
@@ -318,12 +317,9 @@ public final class DockerRuntime implements Runtime {
   }
 
   InspectImageResponse ensureImage(
-      String image,
-      @Nullable Payload login,
-      Consumer<Reason> progress,
-      Consumer<AutoCloseable> cancel) {
+      TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel) {
     try {
-      return images.ensure(image, login, progress, cancel);
+      return images.ensure(task, progress, cancel);
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
       throw new TaskFailure(new Reason.Stopped("interrupted"), "the pull was interrupted", stop);

@@ -76,7 +76,7 @@ final class EngineContainers {
 
   /** Creates a task's container, or finds the one that an unanswered attempt has created. */
   String create(TaskContext task) {
-    List<Mount> mounts = task.service().task().container().mounts();
+    List<Mount> mounts = ContainerMounts.of(task);
     ContainerMounts.requireKnown(mounts, engine);
     ExistingVolumes.requireAsDefined(mounts, engine);
     try {

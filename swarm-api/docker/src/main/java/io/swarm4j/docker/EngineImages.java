@@ -5,6 +5,7 @@ import com.github.dockerjava.api.command.PullImageCmd;
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.AuthConfig;
+import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Reason;
@@ -50,19 +51,17 @@ final class EngineImages {
   }
 
   /**
-   * Makes sure that the engine has an image.
+   * Makes sure that the engine has the image of a task.
    *
-   * @param login the login that came with the service; null if none did
    * @param progress hears how a pull comes along
    * @param cancel gets what ends a pull that is not wanted any more
    * @throws TaskFailure if it cannot be had, in the registry's own words
    */
   InspectImageResponse ensure(
-      String image,
-      @Nullable Payload login,
-      Consumer<Reason> progress,
-      Consumer<AutoCloseable> cancel)
+      TaskContext task, Consumer<Reason> progress, Consumer<AutoCloseable> cancel)
       throws InterruptedException {
+    String image = task.service().task().container().image();
+    Payload login = task.service().registryLogin();
     Optional<InspectImageResponse> present = sought(image);
     boolean fixed = present.filter(found -> isFixed(image, found)).isPresent();
     if (policy == PullPolicy.NEVER
@@ -72,7 +71,7 @@ final class EngineImages {
           () -> failure(image, "the node does not have it, and may not pull it", null));
     }
     try {
-      pull(image, logins.of(image, login), progress, cancel);
+      pull(image, logins.of(image, login, task.scope() == null), progress, cancel);
     } catch (TaskFailure failed) {
       if (present.isEmpty()) {
         throw failed;

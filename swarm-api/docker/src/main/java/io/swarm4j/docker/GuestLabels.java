@@ -15,9 +15,15 @@ final class GuestLabels {
     return Map.of(ContainerLabels.OWNER, owner, GuestServices.LABEL, task.toString());
   }
 
-  /** The task that a container stands for by its labels; null if it is none of these. */
+  /**
+   * The task that a container stands for by its labels; null if it is none of these. That of a
+   * service is none, whatever its spec or image says.
+   */
   static @Nullable TaskId task(@Nullable Map<String, String> labels) {
-    String text = labels == null ? null : labels.get(GuestServices.LABEL);
+    String text =
+        labels == null || labels.containsKey(ContainerLabels.TASK)
+            ? null
+            : labels.get(GuestServices.LABEL);
     return text == null ? null : TaskId.parse(text);
   }
 }

@@ -27,13 +27,16 @@ record RegistryLogins(RegistryCredentials credentials, StoredLogins stored) {
    * The logins to try for an image, one after the other; none if no source has one.
    *
    * @param given the login of the service; null if it has none
+   * @param ofNode whether those of the node may follow, which belong to the default scope
    */
-  List<AuthConfig> of(String image, @Nullable Payload given) {
+  List<AuthConfig> of(String image, @Nullable Payload given, boolean ofNode) {
     List<AuthConfig> logins = new ArrayList<>();
     if (given != null) {
       parse(given, image).ifPresent(logins::add);
     }
-    own(image).ifPresent(logins::add);
+    if (ofNode) {
+      own(image).ifPresent(logins::add);
+    }
     return logins;
   }
 

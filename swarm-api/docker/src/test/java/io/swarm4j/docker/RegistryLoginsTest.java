@@ -18,7 +18,7 @@ class RegistryLoginsTest {
 
   private List<AuthConfig> logins(String image, String ofService) {
     RegistryCredentials own = any -> Optional.of(new RegistryCredentials.Login("node", "secret"));
-    return new RegistryLogins(own, new StoredLogins(empty)).of(image, Payload.of(ofService));
+    return new RegistryLogins(own, new StoredLogins(empty)).of(image, Payload.of(ofService), true);
   }
 
   @ParameterizedTest
@@ -38,6 +38,13 @@ class RegistryLoginsTest {
 
     assertThat(logins("registry.example/app", login).get(0).getRegistryAddress())
         .isEqualTo("other.example");
+  }
+
+  @Test
+  void aScopeDoesNotGetTheLoginOfTheNode() {
+    RegistryCredentials own = any -> Optional.of(new RegistryCredentials.Login("node", "secret"));
+
+    assertThat(new RegistryLogins(own, new StoredLogins(empty)).of("app", null, false)).isEmpty();
   }
 
   @Test

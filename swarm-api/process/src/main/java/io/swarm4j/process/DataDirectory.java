@@ -2,6 +2,7 @@ package io.swarm4j.process;
 
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.OwnedFolders;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.process.ProcFs.MarkedProcess;
@@ -23,6 +24,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -125,13 +127,15 @@ final class DataDirectory implements AutoCloseable {
     return memory;
   }
 
-  /** The folders of a task. */
-  TaskFolder task(TaskId task) {
+  /** The folders of a task; each scope has volumes of its own. */
+  TaskFolder task(TaskId task, @Nullable ScopeId scope) {
     return new TaskFolder(
-        root.resolve("tasks").resolve(task.toString()), memory.resolve(task.toString()), volumes());
+        root.resolve("tasks").resolve(task.toString()),
+        memory.resolve(task.toString()),
+        scope == null ? volumes() : root.resolve("scopes").resolve(scope.toString()));
   }
 
-  /** Where all volumes stand. */
+  /** Where the volumes of the default scope stand. */
   Path volumes() {
     return root.resolve("volumes");
   }

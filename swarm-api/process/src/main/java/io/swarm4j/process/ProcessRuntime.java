@@ -111,7 +111,7 @@ public final class ProcessRuntime implements Runtime {
   @Override
   public Container create(TaskContext task) {
     Unsupported.check(task);
-    TaskFolder folder = data.task(task.task().id());
+    TaskFolder folder = data.task(task.task().id(), task.scope());
     TaskLog log = new TaskLog(new RotatingLog(folder.log(), logFileBytes, logFiles), time, work);
     ProcessContainer container =
         new ProcessContainer(task, this, loop, work, folder, log, data.mark(task.task().id()));

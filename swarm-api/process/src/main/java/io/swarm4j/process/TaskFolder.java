@@ -16,7 +16,7 @@ import java.util.List;
  *
  * @param disk the folder on disk
  * @param memory the folder in memory, or on disk where the machine has none in memory
- * @param volumes where all volumes of the runtime stand, which outlive tasks
+ * @param volumes where all volumes of its scope stand, which outlive tasks
  */
 record TaskFolder(Path disk, Path memory, Path volumes) {
   /** Working directory unless the service or image names another. */

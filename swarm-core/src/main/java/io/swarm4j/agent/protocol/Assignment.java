@@ -2,9 +2,12 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.Task;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A task that a node shall bring to its desired state, with just what it needs for that.
@@ -14,12 +17,24 @@ import java.util.List;
  * @param name name as users see it, such as {@code web.4}
  * @param files the secrets and configs that it may read
  * @param networks the networks that it is on; none from managers that do not tell them
+ * @param scope identity of the task's scope; null for the default scope
  */
 public record Assignment(
-    Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
+    Task task,
+    ServiceSpec service,
+    String name,
+    List<TaskFile> files,
+    List<Network> networks,
+    @SinceLevel(3) @Nullable ScopeId scope) {
   public Assignment {
     files = List.copyOf(files);
     networks = networks == null ? List.of() : List.copyOf(networks);
+  }
+
+  /** One of the default scope. */
+  public Assignment(
+      Task task, ServiceSpec service, String name, List<TaskFile> files, List<Network> networks) {
+    this(task, service, name, files, networks, null);
   }
 
   /** One that says nothing of networks. */
