@@ -8,6 +8,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.PortSpec.PublishMode;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 public final class NetworkLookup {
   /** The subnet that a new swarm asks for its ingress network, unless that is on loopback. */
   public static final Subnet USUAL_INGRESS = Subnet.parse("10.255.0.0/16");
+
+  /** With the value {@code true}, it makes a service of the default scope a router. */
+  public static final String ROUTER_LABEL = "swarm4j.scopes.router";
+
+  /** The network of a scope that its tasks are on in the kernel's data plane if they name none. */
+  public static final String DEFAULT_OF_SCOPE = "default";
 
   /** Drivers whose networks are a matter of each node alone. */
   private static final Set<String> NODE_LOCAL =
@@ -100,6 +107,13 @@ public final class NetworkLookup {
         .filter(Objects::nonNull)
         .findFirst()
         .orElse(null);
+  }
+
+  /** Whether a service may call those of all scopes. */
+  public static boolean isRouter(Service service) {
+    return service.scope().isEmpty()
+        && !service.isRemoved()
+        && "true".equals(service.spec().labels().get(ROUTER_LABEL));
   }
 
   /** Whether a service publishes a port on every node. */

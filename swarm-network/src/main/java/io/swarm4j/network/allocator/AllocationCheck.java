@@ -95,7 +95,7 @@ public final class AllocationCheck {
       if (wish.address() != null) {
         return false; // that one may be taken
       }
-      networks.add(NetworkLookup.find(state, wish.network()));
+      networks.add(NetworkLookup.find(state.in(task.scope()), wish.network()));
     }
     return networks.stream()
         .allMatch(
@@ -149,6 +149,7 @@ public final class AllocationCheck {
             .anyMatch(
                 wish ->
                     held.getKey().equals(wish.address())
-                        && network.equals(NetworkLookup.find(state, wish.network())));
+                        && network.equals(
+                            NetworkLookup.find(state.in(service.scope()), wish.network())));
   }
 }

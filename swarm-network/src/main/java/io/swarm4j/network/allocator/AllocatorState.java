@@ -70,8 +70,8 @@ final class AllocatorState {
                       cooled.run();
                       work.accept(later);
                     }));
-    services = new ServiceBook(networks, waiters, options.firstDynamicPort());
-    tasks = new TaskBook(networks, services, tx, options.addressForEveryTask());
+    services = new ServiceBook(networks, waiters, options);
+    tasks = new TaskBook(networks, services, tx, options, control.ids());
     nodes = new NodeBook(networks);
     addressForEveryNode = options.addressForEveryNode();
     networks.noteHosts(tx);
@@ -221,7 +221,10 @@ final class AllocatorState {
     }
     if (before == null && after.spec().ingress()) {
       tx.services().stream()
-          .filter(service -> !service.isRemoved() && NetworkLookup.publishesIngress(service.spec()))
+          .filter(service -> !service.isRemoved())
+          .filter(
+              service ->
+                  !service.scope().isEmpty() || NetworkLookup.publishesIngress(service.spec()))
           .forEach(service -> dirtyServices.add(service.id()));
     }
     waiters.freed(after.id());

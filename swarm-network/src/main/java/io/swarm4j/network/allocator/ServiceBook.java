@@ -34,8 +34,12 @@ final class ServiceBook {
   private final NetworkBook networks;
   private final Waiters waiters;
 
-  ServiceBook(NetworkBook networks, Waiters waiters, int firstDynamicPort) {
-    this.ports = new PortAllocator(firstDynamicPort);
+  /** Whether the data plane keeps scopes apart, as that of the kernel does. */
+  private final boolean isolates;
+
+  ServiceBook(NetworkBook networks, Waiters waiters, AllocatorOptions options) {
+    this.isolates = options.addressForEveryNode();
+    this.ports = new PortAllocator(options.firstDynamicPort());
     this.networks = networks;
     this.waiters = waiters;
   }
@@ -74,7 +78,11 @@ final class ServiceBook {
     remember(virtualIps, service.id(), restored);
     if (!service.isRemoved()) {
       List<VirtualIp> reserved = new ArrayList<>();
-      reserve(state, service, Wishes.ofService(state, service.spec(), null), reserved);
+      reserve(
+          state,
+          service,
+          Wishes.ofService(state.in(service.scope()), service.spec(), null),
+          reserved);
       remember(reservations, service.id(), reserved);
     }
     return defects;
@@ -96,7 +104,11 @@ final class ServiceBook {
   }
 
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
-    Wishes wishes = Wishes.ofService(tx, service.spec(), networks.ingress());
+    State scope = tx.in(service.scope());
+    Wishes wishes = Wishes.ofService(scope, service.spec(), networks.ingress());
+    if (isolates && Wishes.isRouted(scope, service.spec())) {
+      wishes = wishes.and(networks.ingress(), networks.ingress());
+    }
     if (wishes.shortage() != null) {
       return wishes.shortage();
     }

@@ -3,7 +3,9 @@ package io.swarm4j.network.allocator;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
@@ -15,10 +17,12 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.allocator.Wishes.Wish;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Ids;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +33,8 @@ final class TaskBook {
 
   private final NetworkBook networks;
   private final ServiceBook services;
-  private final boolean everyTask;
+  private final AllocatorOptions options;
+  private final Ids ids;
 
   /** Tasks that got addresses in the last turn. */
   private final List<Task> latest = new ArrayList<>();
@@ -41,10 +46,16 @@ final class TaskBook {
   private Wishes lastWishes = Wishes.NONE;
   private TaskStatus pending;
 
-  TaskBook(NetworkBook networks, ServiceBook services, Transaction tx, boolean everyTask) {
+  TaskBook(
+      NetworkBook networks,
+      ServiceBook services,
+      Transaction tx,
+      AllocatorOptions options,
+      Ids ids) {
     this.networks = networks;
     this.services = services;
-    this.everyTask = everyTask;
+    this.options = options;
+    this.ids = ids;
     this.pending = TaskStatus.of(TaskState.PENDING, tx.now(), DONE);
   }
 
@@ -103,7 +114,7 @@ final class TaskBook {
     if (ofService != null && task.specVersion() == service.specVersion()) {
       return ofService.of(service.id());
     }
-    Wishes wishes = wishes(tx, service.id(), task.specVersion(), spec);
+    Wishes wishes = wishes(tx, service, task.specVersion(), spec);
     if (wishes.shortage() != null) {
       return wishes.shortage();
     }
@@ -133,9 +144,13 @@ final class TaskBook {
         : pending.because(reason == null ? Reason.InProgress.of(TaskState.PENDING) : reason, "");
   }
 
-  private Wishes wishes(Transaction tx, ServiceId service, long version, ServiceSpec spec) {
-    if (!service.equals(lastService) || version != lastVersion) {
-      Wishes wishes = Wishes.ofTask(tx, spec, networks.ingress(), everyTask);
+  private Wishes wishes(Transaction tx, Service service, long version, ServiceSpec spec) {
+    if (!service.id().equals(lastService) || version != lastVersion) {
+      Transaction scope = tx.in(service.scope());
+      Wishes wishes = Wishes.ofTask(scope, spec, networks.ingress(), options.addressForEveryTask());
+      if (options.addressForEveryNode() && wishes.shortage() == null) {
+        wishes = isolated(scope, service, spec, wishes);
+      }
       for (Wish wish : wishes.networks()) {
         Shortage shortage = networks.open(tx, wish.network());
         if (shortage != null) {
@@ -143,11 +158,29 @@ final class TaskBook {
           break;
         }
       }
-      lastService = service;
+      lastService = service.id();
       lastVersion = version;
       lastWishes = wishes;
     }
     return lastWishes;
+  }
+
+  /** Adds what routers and the tasks of scopes need in the kernel's data plane. */
+  private Wishes isolated(Transaction scope, Service service, ServiceSpec spec, Wishes asked) {
+    NetworkId ingress = networks.ingress();
+    Wishes wishes =
+        Wishes.lacksWayOut(scope, spec) ? asked.and(defaultNetwork(scope), ingress) : asked;
+    boolean routes = NetworkLookup.isRouter(service) && !Wishes.isOnNode(scope, spec);
+    return routes || Wishes.isRouted(scope, spec) ? wishes.and(ingress, ingress) : wishes;
+  }
+
+  private NetworkId defaultNetwork(Transaction scope) {
+    Network network = scope.networkNamed(NetworkLookup.DEFAULT_OF_SCOPE);
+    if (network == null) {
+      NetworkSpec spec = NetworkSpec.overlay(NetworkLookup.DEFAULT_OF_SCOPE);
+      network = scope.put(Network.create(ids.network(), spec));
+    }
+    return network.id();
   }
 
   private @Nullable Shortage attach(

@@ -38,6 +38,53 @@ record Wishes(List<Wish> networks, @Nullable Shortage shortage) {
     return of(state, spec, published || alone ? ingress : null);
   }
 
+  /**
+   * Whether routers reach the tasks of a scope's service, which takes an address on the ingress
+   * network: they do unless these have no way out.
+   */
+  static boolean isRouted(State scope, ServiceSpec spec) {
+    return !scope.confinedTo().isEmpty() && (lacksWayOut(scope, spec) || hasWayOut(scope, spec));
+  }
+
+  /**
+   * Whether the tasks of a scope's service need the scope's default network. They cannot share the
+   * engine's bridge with other scopes, or leave by the ingress network.
+   */
+  static boolean lacksWayOut(State scope, ServiceSpec spec) {
+    if (scope.confinedTo().isEmpty() || isOnNode(scope, spec) || hasWayOut(scope, spec)) {
+      return false;
+    }
+    return !spec.endpoint().ports().isEmpty() || of(scope, spec, null).networks().isEmpty();
+  }
+
+  private static boolean hasWayOut(State scope, ServiceSpec spec) {
+    return of(scope, spec, null).networks().stream()
+        .map(wish -> scope.network(wish.network()))
+        .anyMatch(network -> network != null && !network.spec().internal());
+  }
+
+  /** Whether a spec names a network of the node, such as {@code host}. */
+  static boolean isOnNode(State scope, ServiceSpec spec) {
+    return spec.task().networks().stream()
+        .map(wish -> NetworkLookup.find(scope, wish.network()))
+        .anyMatch(network -> network != null && scope.network(network.id()) == null);
+  }
+
+  /**
+   * The same with a further network before the ingress network, or with that itself.
+   *
+   * @param further null for none
+   */
+  Wishes and(@Nullable NetworkId further, @Nullable NetworkId ingress) {
+    if (shortage != null || further == null || contains(networks, further)) {
+      return this;
+    }
+    List<Wish> all = new ArrayList<>(networks);
+    boolean before = ingress != null && contains(networks, ingress);
+    all.add(all.size() - (before ? 1 : 0), new Wish(further, List.of(), null));
+    return new Wishes(List.copyOf(all), null);
+  }
+
   private static Wishes of(State state, ServiceSpec spec, @Nullable NetworkId ingress) {
     List<NetworkAttachmentSpec> asked = spec.task().networks();
     if (asked.isEmpty() && ingress == null) {

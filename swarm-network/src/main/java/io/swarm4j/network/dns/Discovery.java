@@ -51,6 +51,7 @@ public final class Discovery implements NameResolver {
 
   private final Supplier<? extends State> states;
   private final Predicate<Ip> held;
+  private final boolean routed;
   private volatile @Nullable Snapshot last;
 
   /**
@@ -70,8 +71,21 @@ public final class Discovery implements NameResolver {
    *     outside of the swarm
    */
   public Discovery(Supplier<? extends State> states, Predicate<Ip> held) {
+    this(states, held, false);
+  }
+
+  private Discovery(Supplier<? extends State> states, Predicate<Ip> held, boolean routed) {
     this.states = states;
     this.held = held;
+    this.routed = routed;
+  }
+
+  /**
+   * One that knows only the services of scopes, as {@code <service>.<scope>} on the ingress
+   * network, where IPv4 alone leads to them.
+   */
+  Discovery forRouters() {
+    return new Discovery(states, held.and(Ip::isV4), true);
   }
 
   /** A state, with what was found out about it so far. */
@@ -86,7 +100,7 @@ public final class Discovery implements NameResolver {
     State state = states.get();
     Snapshot present = last;
     if (present == null || present.state.revision() != state.revision()) {
-      NameIndex names = NameIndex.of(state, present == null ? null : present.names);
+      NameIndex names = NameIndex.of(state, present == null ? null : present.names, routed);
       present =
           new Snapshot(
               state,
@@ -102,6 +116,14 @@ public final class Discovery implements NameResolver {
   @Override
   public List<Ip> resolve(String name, List<NetworkId> networks) {
     return find(name, networks).addresses();
+  }
+
+  /** Whether an asker on these networks belongs to a named scope. */
+  boolean isOfScope(List<NetworkId> networks) {
+    State state = state();
+    return networks.stream()
+        .map(state::network)
+        .anyMatch(network -> network != null && !network.scope().isEmpty());
   }
 
   /** The state that is asked now. */
@@ -140,10 +162,13 @@ public final class Discovery implements NameResolver {
       }
     }
     int dot = key.lastIndexOf('.');
-    Network named = dot < 0 ? null : snapshot.state.networkNamed(key.substring(dot + 1));
-    return named != null && networks.contains(named.id())
-        ? found.or(find(snapshot, key.substring(0, dot), named.id()))
-        : found;
+    for (int i = 0; dot >= 0 && !routed && i < networks.size(); i++) {
+      Network network = snapshot.state.network(networks.get(i));
+      if (network != null && network.name().equalsIgnoreCase(key.substring(dot + 1))) {
+        return found.or(find(snapshot, key.substring(0, dot), network.id()));
+      }
+    }
+    return found;
   }
 
   private Found find(Snapshot snapshot, String key, NetworkId network) {

@@ -87,11 +87,11 @@ final class Exchange {
     queries.increment();
     AddressHolders.Holder holder = holders.holderOf(Ip.of(asker.getAddress()));
     if (holder == null) {
-      return responder.respond(query, networks, () -> Fallback.UPSTREAMS, datagram, reply);
+      return responder.respond(query, networks, null, () -> Fallback.UPSTREAMS, datagram, reply);
     }
     Outlook outlook = outlook(holder);
     List<NetworkId> seen = outlook == null ? holder.networks() : outlook.networks();
-    return responder.respond(query, seen, () -> fallback(holder), datagram, reply);
+    return responder.respond(query, seen, holder.id(), () -> fallback(holder), datagram, reply);
   }
 
   private @Nullable Outlook outlook(AddressHolders.@Nullable Holder holder) {

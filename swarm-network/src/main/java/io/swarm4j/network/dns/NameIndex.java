@@ -45,8 +45,13 @@ final class NameIndex {
     this.hosts = hosts;
   }
 
-  /** The index of {@code state}, taken over from {@code last} if that still holds. */
-  static NameIndex of(State state, @Nullable NameIndex last) {
+  /**
+   * The index of {@code state}, taken over from {@code last} if that still holds.
+   *
+   * @param routed whether it has, in place of all others, the names by which routers know the
+   *     services of scopes: {@code <service>.<scope>}, on the ingress network
+   */
+  static NameIndex of(State state, @Nullable NameIndex last, boolean routed) {
     if (last != null
         && state instanceof View now
         && last.origin instanceof View before
@@ -54,9 +59,12 @@ final class NameIndex {
       return new NameIndex(state, last.names, last.hosts); // lets go of the old state
     }
     NameIndex index = new NameIndex(state, new HashMap<>(), new HashMap<>());
+    Network ingress = routed ? NetworkLookup.ingress(state) : null;
     for (Service service : state.services()) {
-      if (!service.isRemoved()) {
-        index.add(state, service);
+      if (ingress != null && !service.isRemoved() && !service.scope().isEmpty()) {
+        index.add(ingress.id(), lower(service.name()) + "." + service.scope(), service);
+      } else if (!routed && !service.isRemoved()) {
+        index.add(state.in(service.scope()), service);
         index.addHosts(service, service.spec());
         service.history().forEach(earlier -> index.addHosts(service, earlier.spec()));
       }
@@ -72,14 +80,16 @@ final class NameIndex {
         own.add(lower(service.name()));
         GuestServices.names(service.spec()).forEach(name -> own.add(lower(name)));
         wish.aliases().forEach(alias -> own.add(lower(alias)));
-        for (String name : own) {
-          names
-              .computeIfAbsent(network.id(), id -> new HashMap<>())
-              .computeIfAbsent(name, key -> new ArrayList<>(1))
-              .add(service.id());
-        }
+        own.forEach(name -> add(network.id(), name, service));
       }
     }
+  }
+
+  private void add(NetworkId network, String name, Service service) {
+    names
+        .computeIfAbsent(network, id -> new HashMap<>())
+        .computeIfAbsent(name, key -> new ArrayList<>(1))
+        .add(service.id());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.swarm4j.network.dns;
 
+import io.swarm4j.model.Id;
 import io.swarm4j.model.NetworkId;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -62,6 +63,7 @@ final class Responder {
    *
    * @param message the query, from position 0 to its limit; left as it is
    * @param networks what the asker may see
+   * @param asker the task or service that has the asker's address; null if none has
    * @param fallback asked only for a name that is none of the swarm's
    * @param datagram whether the reply goes into one
    * @param reply where to write; from position 0 to its limit afterwards
@@ -69,6 +71,7 @@ final class Responder {
   Outcome respond(
       ByteBuffer message,
       List<NetworkId> networks,
+      @Nullable Id asker,
       Supplier<Fallback> fallback,
       boolean datagram,
       ByteBuffer reply) {
@@ -78,7 +81,12 @@ final class Responder {
         return Outcome.NONE;
       case QUESTION:
         return answer(
-            message, networks, fallback, datagram ? datagramLimit() : LARGEST_MESSAGE, reply);
+            message,
+            networks,
+            asker,
+            fallback,
+            datagram ? datagramLimit() : LARGEST_MESSAGE,
+            reply);
       case MALFORMED:
         writeError(Wire.FORMAT_ERROR, message, reply);
         return Outcome.REPLY;
@@ -100,10 +108,11 @@ final class Responder {
   private Outcome answer(
       ByteBuffer message,
       List<NetworkId> networks,
+      @Nullable Id asker,
       Supplier<Fallback> fallback,
       int limit,
       ByteBuffer reply) {
-    Answer answer = find(networks);
+    Answer answer = find(networks, asker);
     if (answer != null) {
       write(answer, message, limit, reply);
       return Outcome.REPLY;
@@ -130,7 +139,7 @@ final class Responder {
     return query.questionEnd();
   }
 
-  private @Nullable Answer find(List<NetworkId> networks) {
+  private @Nullable Answer find(List<NetworkId> networks, @Nullable Id asker) {
     long revision = zone.revision();
     AnswerTable table = tables.get(networks);
     Answer known = table == null ? null : table.get(query.key(), query.keyLength(), revision);
@@ -139,6 +148,9 @@ final class Responder {
     }
     String name = query.name();
     Answer answer = name == null ? null : zone.answer(name, query.type(), networks);
+    if (answer == null && name != null && name.endsWith(Zone.SCOPES)) {
+      return zone.answerRouter(name, query.type(), asker); // not for all on the same networks
+    }
     if (answer != null && answer.code() == Wire.NO_ERROR) {
       if (tables.size() == MOST_VIEWPOINTS) {
         tables.clear();

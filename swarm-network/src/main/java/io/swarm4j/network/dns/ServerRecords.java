@@ -86,8 +86,8 @@ final class ServerRecords {
 
   private void addPublished(ServiceName name, ServiceId id) {
     Service service = state.service(id);
-    if (service == null) {
-      return;
+    if (service == null || !service.scope().isEmpty()) {
+      return; // a scope does not know the nodes
     }
     Set<NodeId> hosts = new HashSet<>();
     discovery

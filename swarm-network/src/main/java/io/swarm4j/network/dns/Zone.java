@@ -1,11 +1,17 @@
 package io.swarm4j.network.dns;
 
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +23,11 @@ final class Zone {
   /** Ends the names of nodes, to which the SRV records of published ports point. */
   static final String NODES = ".nodes";
 
+  /** Ends the names by which routers know the services of scopes. */
+  static final String SCOPES = ".scopes";
+
   private final Discovery discovery;
+  private final Discovery routed;
   private final AddressHolders holders;
   private final int stableTtl;
 
@@ -27,6 +37,7 @@ final class Zone {
    */
   Zone(Discovery discovery, AddressHolders holders, int stableTtl) {
     this.discovery = discovery;
+    this.routed = discovery.forRouters();
     this.holders = holders;
     this.stableTtl = stableTtl;
   }
@@ -58,9 +69,25 @@ final class Zone {
     if (found.known()) {
       return addresses(found.addresses(), type, found.virtual() ? stableTtl : 0);
     }
-    return name.endsWith(NODES)
+    return name.endsWith(NODES) && !discovery.isOfScope(networks)
         ? node(name.substring(0, name.length() - NODES.length()), type)
         : null;
+  }
+
+  /** The answer for a name that ends in {@link #SCOPES}; null if the asker is no router. */
+  @Nullable Answer answerRouter(String name, int type, @Nullable Id asker) {
+    State state = discovery.state();
+    Task task = asker instanceof TaskId id ? state.task(id) : null;
+    Service service = task == null ? null : state.service(task.serviceId());
+    if (task == null || service == null || !NetworkLookup.isRouter(service)) {
+      return null;
+    }
+    List<NetworkId> networks = task.attachments().stream().map(Attachment::network).toList();
+    Discovery.Found found =
+        routed.find(name.substring(0, name.length() - SCOPES.length()), networks);
+    return found.known()
+        ? addresses(found.addresses(), type, found.virtual() ? stableTtl : 0)
+        : Answer.nothing(Wire.NAME_ERROR, 0);
   }
 
   private static Answer addresses(List<Ip> addresses, int type, int ttl) {

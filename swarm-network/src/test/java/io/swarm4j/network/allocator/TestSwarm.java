@@ -17,6 +17,8 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -135,6 +137,23 @@ public final class TestSwarm {
     NetworkId id = ids.network();
     run(tx -> tx.put(Network.create(id, spec)));
     return view().network(id);
+  }
+
+  /** Creates a scope, unless it is there. */
+  private Transaction in(Transaction tx, String scope) {
+    if (tx.scopeNamed(scope) == null) {
+      tx.put(new Scope(ids.scope(), Meta.NEW, scope, ScopeQuota.NONE, 1, null));
+    }
+    return tx.in(scope);
+  }
+
+  public Network network(String scope, NetworkSpec spec) {
+    return run(tx -> in(tx, scope).put(Network.create(ids.network(), spec)));
+  }
+
+  public Service service(String scope, ServiceSpec spec) {
+    Service made = run(tx -> in(tx, scope).put(Service.create(ids.service(), spec)));
+    return now(made);
   }
 
   public Network overlay(String name) {

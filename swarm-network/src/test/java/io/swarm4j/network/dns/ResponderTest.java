@@ -61,6 +61,7 @@ class ResponderTest {
             responder.respond(
                 ByteBuffer.wrap(query),
                 networks,
+                null,
                 () -> Responder.Fallback.UPSTREAMS,
                 datagram,
                 buffer))
@@ -226,6 +227,7 @@ class ResponderTest {
     return responder.respond(
         ByteBuffer.wrap(query),
         List.of(backend.id()),
+        null,
         () -> Responder.Fallback.UPSTREAMS,
         true,
         buffer);

@@ -139,6 +139,12 @@ public final class Admission {
     labels(spec, ServiceBalancing::of, check);
     labels(spec, MemberNames::of, check);
     labels(spec, MovePolicy::of, check);
+    String routes = spec.labels().getOrDefault(NetworkLookup.ROUTER_LABEL, "false");
+    check.that(
+        routes.equals("true") || routes.equals("false"),
+        "labels." + NetworkLookup.ROUTER_LABEL,
+        routes,
+        "true or false");
     dependencies(spec, check);
     size(spec, self, check);
     mounts(spec, before, check);

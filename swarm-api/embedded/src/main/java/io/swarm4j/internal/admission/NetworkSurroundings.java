@@ -45,27 +45,38 @@ public record NetworkSurroundings(
     if (!carried.isEmpty() && NetworkLookup.hasAddresses(spec)) {
       notCarried(spec, faults);
     }
+    if (!planes.isEmpty() && !state.confinedTo().isEmpty() && !spec.pools().isEmpty()) {
+      // A node takes an address of the subnet for its own, and no other scope could have it.
+      faults.add(
+          new Fault(
+              Fault.Code.UNSUPPORTED,
+              "pools[0].subnet",
+              spec.pools().get(0).subnet().toString(),
+              "none: the swarm chooses the subnets of a scope's networks"));
+    }
     return faults;
   }
 
   /**
-   * What becomes of a stack's network: one whose subnets the user-space data plane cannot carry
-   * gets the next free one. Stack files name subnets out of habit, and everything in them finds
-   * everything else by name.
+   * What becomes of a stack's network: one of a named scope, or one whose subnets the user-space
+   * data plane cannot carry, gets the next free one. Stack files name subnets out of habit, and
+   * everything in them finds everything else by name.
    */
-  public NetworkSpec ofStack(NetworkSpec spec) {
+  public NetworkSpec ofStack(State state, NetworkSpec spec) {
     List<Fault> faults = new ArrayList<>();
     if (!carried.isEmpty() && NetworkLookup.hasAddresses(spec)) {
       notCarried(spec, faults);
     }
-    return faults.isEmpty() ? spec : spec.withPools(List.of());
+    return faults.isEmpty() && state.confinedTo().isEmpty() ? spec : spec.withPools(List.of());
   }
 
   /** What the author of a network should know whose subnet became another. */
-  public static String otherSubnet(NetworkSpec wanted) {
+  public static String otherSubnet(State state, NetworkSpec wanted) {
     return "network "
         + wanted.name()
-        + ": the user-space data plane cannot carry subnet "
+        + (state.confinedTo().isEmpty()
+            ? ": the user-space data plane cannot carry subnet "
+            : ": a scope cannot choose subnet ")
         + wanted.pools().get(0).subnet()
         + "; the network gets the next free one";
   }

@@ -20,6 +20,7 @@ import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -50,10 +51,10 @@ public record NetworksApi(Host host) implements Networks {
         tx -> {
           NetworkSurroundings surroundings = host.network().surroundings(tx);
           boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
-          NetworkSpec usable = ofStack ? surroundings.ofStack(spec) : spec;
+          NetworkSpec usable = ofStack ? surroundings.ofStack(tx, spec) : spec;
           Admission.newNetwork(tx, usable, surroundings);
           if (!usable.equals(spec)) {
-            LOG.warn(NetworkSurroundings.otherSubnet(spec));
+            LOG.warn(NetworkSurroundings.otherSubnet(tx, spec));
           }
           surroundings.shortfall(spec).ifPresent(LOG::warn);
           return tx.put(Network.create(host.ids().network(), usable));
@@ -116,22 +117,36 @@ public record NetworksApi(Host host) implements Networks {
 
   private static boolean uses(State state, Service service, Network network) {
     return ServiceWrites.neededSpecs(service).stream()
-        .flatMap(spec -> spec.task().networks().stream())
-        .anyMatch(wish -> network.equals(NetworkLookup.find(state, wish.network())));
+            .flatMap(spec -> spec.task().networks().stream())
+            .anyMatch(wish -> network.equals(NetworkLookup.find(state, wish.network())))
+        || isOnUnnamed(state, service, network);
+  }
+
+  /** The tasks of a scope are on networks that their spec does not name. */
+  private static boolean isOnUnnamed(State state, Service service, Network network) {
+    return !service.scope().isEmpty()
+        && state.tasksOf(service.id()).stream()
+            .filter(Holdings::isHolder)
+            .flatMap(task -> task.attachments().stream())
+            .anyMatch(attachment -> attachment.network().equals(network.id()));
   }
 
   private static void requireUnused(State state, Network network) {
-    List<Service> services = new ArrayList<>(state.services());
+    State seen = network.spec().ingress() ? Confinement.whole(state) : state; // all scopes share it
+    List<Service> services = new ArrayList<>(seen.services());
     services.sort(Comparator.comparing(Service::isRemoved)); // those that only end need no remedy
     for (Service service : services) {
-      if (service.isRemoved() && state.tasksOf(service.id()).isEmpty()) {
+      if (service.isRemoved() && seen.tasksOf(service.id()).isEmpty()) {
         continue;
       }
-      if (network.spec().ingress() && NetworkLookup.publishesIngress(service.spec())) {
+      if (network.spec().ingress()
+          && (NetworkLookup.publishesIngress(service.spec())
+              || isOnUnnamed(seen, service, network))) {
         throw new ConflictException(
             ConflictException.Kind.IN_USE,
             "ingress network cannot be removed because service "
                 + service.name()
+                + (service.scope().isEmpty() ? "" : " of scope " + service.scope())
                 + " depends on it");
       }
       if (uses(state, service, network)) {

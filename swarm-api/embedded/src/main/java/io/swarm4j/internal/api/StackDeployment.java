@@ -142,9 +142,9 @@ final class StackDeployment {
   }
 
   private void network(NetworkSpec wanted) {
-    NetworkSpec spec = surroundings.ofStack(wanted);
+    NetworkSpec spec = surroundings.ofStack(tx, wanted);
     if (!spec.equals(wanted)) {
-      warnings.add(NetworkSurroundings.otherSubnet(wanted));
+      warnings.add(NetworkSurroundings.otherSubnet(tx, wanted));
     }
     surroundings.shortfall(spec).ifPresent(warnings::add);
     Network present = tx.networkNamed(spec.name());

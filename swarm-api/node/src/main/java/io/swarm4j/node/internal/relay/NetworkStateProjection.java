@@ -23,6 +23,7 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.network.NetworkLookup;
 import java.time.Instant;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -39,7 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NetworkStateProjection {
   /** The labels that data planes read. */
-  private static final List<String> LABELS = List.of("swarm4j.lb.", "swarm4j.dns.");
+  private static final List<String> LABELS =
+      List.of("swarm4j.lb.", "swarm4j.dns.", NetworkLookup.ROUTER_LABEL);
 
   private static final ManagerStatus LEADER = new ManagerStatus(true, true, "");
 
@@ -60,7 +62,7 @@ public final class NetworkStateProjection {
     } else if (object instanceof Node node) {
       return node(node);
     } else if (object instanceof Network network) {
-      return network.withMeta(Meta.NEW);
+      return network.withMeta(Meta.NEW.in(network.scope()));
     }
     throw new IllegalArgumentException("no data plane needs " + object.id());
   }
@@ -99,7 +101,7 @@ public final class NetworkStateProjection {
   private static Service service(Service service) {
     return new Service(
         service.id(),
-        Meta.NEW,
+        Meta.NEW.in(service.scope()),
         spec(service.spec()),
         service.specVersion(),
         service.history().stream()
@@ -146,7 +148,7 @@ public final class NetworkStateProjection {
   private static Task task(Task task) {
     return new Task(
         task.id(),
-        Meta.NEW,
+        Meta.NEW.in(task.scope()),
         task.serviceId(),
         task.specVersion(),
         task.slot(),

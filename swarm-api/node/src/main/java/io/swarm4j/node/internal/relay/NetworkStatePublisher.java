@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to one worker the state that its data plane needs: the addresses of nodes, the services
- * with published ports, and the members of its own tasks' networks.
+ * with published ports, routers, and the members of its own tasks' networks. A worker with a router
+ * gets the services of all scopes.
  *
  * <p>Belongs to the manager's loop.
  */
@@ -46,6 +47,7 @@ public final class NetworkStatePublisher {
   private Set<NetworkId> networks = Set.of();
   private List<Subnet> hostSubnets = List.of();
   private boolean encrypted;
+  private boolean routes;
   private boolean begun;
 
   /**
@@ -67,6 +69,7 @@ public final class NetworkStatePublisher {
     networks = networks(view);
     hostSubnets = Objects.requireNonNull(view.node(node)).description().hostSubnets();
     encrypted = isEncrypted(view);
+    routes = hasRouter(view);
     List<StoreObject> all = new ArrayList<>();
     all.add(NetworkStateProjection.cluster(view.cluster(), encrypted));
     view.nodes().forEach(each -> all.add(projection.of(each)));
@@ -132,11 +135,20 @@ public final class NetworkStatePublisher {
         }
       } else if (change.before() instanceof Service before
           && change.after() instanceof Service after
-          && concerns(before, commit.before()) != concerns(after, commit.after())) {
+          && (concerns(before, commit.before()) != concerns(after, commit.after())
+              || NetworkLookup.isRouter(before) != NetworkLookup.isRouter(after))) {
         return true;
       }
     }
-    return own && !networks(commit.after()).equals(networks);
+    return own
+        && (!networks(commit.after()).equals(networks) || hasRouter(commit.after()) != routes);
+  }
+
+  private boolean hasRouter(State state) {
+    return state.tasksOn(node).stream()
+        .filter(NetworkStatePublisher::hasAddress)
+        .map(task -> state.service(task.serviceId()))
+        .anyMatch(service -> service != null && NetworkLookup.isRouter(service));
   }
 
   private Set<NetworkId> networks(State state) {
@@ -187,11 +199,21 @@ public final class NetworkStatePublisher {
   }
 
   private boolean concerns(Service service, State state) {
-    return !service.endpoint().ports().isEmpty()
-        || isOnOwn(service.spec(), state)
+    if (!service.endpoint().ports().isEmpty() || NetworkLookup.isRouter(service)) {
+      return true;
+    }
+    State scope = state.in(service.scope());
+    return (!service.scope().isEmpty() && (routes || hasDefaultNetwork(scope)))
+        || isOnOwn(service.spec(), scope)
         || service.history().stream()
             .map(SpecRevision::spec)
-            .anyMatch(earlier -> isOnOwn(earlier, state));
+            .anyMatch(earlier -> isOnOwn(earlier, scope));
+  }
+
+  /** Whether the worker has the network of a scope that tasks are on without naming it. */
+  private boolean hasDefaultNetwork(State scope) {
+    Network network = scope.networkNamed(NetworkLookup.DEFAULT_OF_SCOPE);
+    return network != null && networks.contains(network.id());
   }
 
   private boolean isOnOwn(ServiceSpec spec, State state) {

@@ -8,6 +8,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Endpoint;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
@@ -20,6 +21,8 @@ import io.swarm4j.model.NodeSpec;
 import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
@@ -28,6 +31,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceFrontend;
@@ -173,6 +177,51 @@ class NetworkStatePublisherTest {
 
   private List<String> known() {
     return worker.view().services().stream().map(Service::name).toList();
+  }
+
+  /** The service {@code web} of a new scope, with one task on that scope's only network. */
+  private Task tenant(String scope, String network, boolean named, Node node) {
+    Network own = network(network);
+    ServiceSpec spec = ServiceSpec.of("web", "web");
+    List<NetworkAttachmentSpec> wishes = List.of(NetworkAttachmentSpec.of(network));
+    Service web =
+        Service.create(
+            ids.service(), named ? spec.withTask(spec.task().withNetworks(wishes)) : spec);
+    write(
+        tx -> {
+          tx.put(new Scope(ids.scope(), Meta.NEW, scope, ScopeQuota.NONE, 1, null));
+          tx.in(scope).put(own);
+          tx.in(scope).put(web);
+        });
+    return task(web, node, own);
+  }
+
+  private List<String> scopesOfTasks() {
+    return worker.view().tasks().stream().map(Task::scope).toList();
+  }
+
+  @Test
+  void aWorkerKnowsTheScopesOfItsOwnTasksAndWithARouterAll() {
+    Task own = tenant("acme", "front", true, here);
+    tenant("globex", "front", true, there);
+    tenant("initech", NetworkLookup.DEFAULT_OF_SCOPE, false, here);
+    assertThat(scopesOfTasks()).containsExactlyInAnyOrder("acme", "initech");
+    assertThat(NetworkLookup.find(worker.view().in("acme"), "front").id())
+        .isEqualTo(own.attachments().get(0).network());
+
+    ServiceSpec spec =
+        ServiceSpec.of("router", "router").withLabels(Map.of(NetworkLookup.ROUTER_LABEL, "true"));
+    Service router = Service.create(ids.service(), spec);
+    write(tx -> tx.put(router));
+    task(router, there, ingress);
+    assertThat(NetworkLookup.isRouter(worker.view().serviceNamed("router"))).isTrue();
+    assertThat(scopesOfTasks()).containsExactlyInAnyOrder("acme", "initech", "");
+
+    Task routing = task(router, here, ingress);
+    tenant("hooli", "front", true, there);
+    assertThat(scopesOfTasks()).contains("globex", "hooli");
+    end(routing);
+    assertThat(scopesOfTasks()).containsExactlyInAnyOrder("acme", "initech", "");
   }
 
   @Test
