@@ -64,6 +64,7 @@ final class KernelNetworking implements ContainerNetworking {
   public Attachments attach(TaskContext task) {
     List<Attachment> attachments = task.task().attachments();
     if (attachments.isEmpty()) {
+      refuseForScope(task, "bridge");
       return Attachments.on("bridge");
     }
     Map<NetworkId, Overlay> overlays =
@@ -87,6 +88,9 @@ final class KernelNetworking implements ContainerNetworking {
         nameservers.add(overlay.address().toString());
       }
     }
+    if (endpoints.isEmpty()) {
+      throw EngineFailures.startFailed("none of its networks is an overlay of its scope with IPv4");
+    }
     return new Attachments(
         endpoints.get(0).network(), endpoints, nameservers.subList(0, 1), Map.of(), List.of());
   }
@@ -94,6 +98,7 @@ final class KernelNetworking implements ContainerNetworking {
   /** The data plane does not reach the engine's own bridge, so the engine publishes ports there. */
   @Override
   public Attachments attachLocally(TaskContext task, String network) {
+    refuseForScope(task, network);
     if (!network.equals("bridge")) {
       return Attachments.on(network);
     }
@@ -102,6 +107,16 @@ final class KernelNetworking implements ContainerNetworking {
             .filter(port -> port.publishMode() == PortSpec.PublishMode.HOST)
             .toList();
     return new Attachments(network, List.of(), List.of(), Map.of(), ports);
+  }
+
+  private static void refuseForScope(TaskContext task, String network) {
+    if (!task.task().scope().isEmpty() && !network.equals("none")) {
+      throw EngineFailures.startFailed(
+          "network "
+              + network
+              + " is the node's, and closed to the tasks of a scope: name an overlay network, or no"
+              + " network at all");
+    }
   }
 
   private static @Nullable Ip ipv6(List<Attachment> attachments, NetworkId network) {

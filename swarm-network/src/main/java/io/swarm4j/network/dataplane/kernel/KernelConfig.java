@@ -6,6 +6,7 @@ import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.Subnet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys from which the encryption of overlays is derived, the newest last
  * @param port UDP port of overlays; 0 for the one that the plane was built with
  * @param called ports of containers on overlays that programs of the host call
+ * @param isolation what confines the tasks of scopes
  */
 public record KernelConfig(
     long revision,
@@ -30,7 +32,8 @@ public record KernelConfig(
     List<LocalTask> tasks,
     List<OverlayKey> keys,
     int port,
-    Set<Target> called) {
+    Set<Target> called,
+    Isolation isolation) {
 
   /** Copies all. */
   public KernelConfig {
@@ -40,6 +43,19 @@ public record KernelConfig(
     tasks = List.copyOf(tasks);
     keys = List.copyOf(keys);
     called = Set.copyOf(called);
+  }
+
+  /** One without tasks of scopes. */
+  public KernelConfig(
+      long revision,
+      List<Overlay> overlays,
+      List<PublishedPort> published,
+      Set<Ip> tasksHere,
+      List<LocalTask> tasks,
+      List<OverlayKey> keys,
+      int port,
+      Set<Target> called) {
+    this(revision, overlays, published, tasksHere, tasks, keys, port, called, Isolation.NONE);
   }
 
   /** One in which the host calls no container. */
@@ -92,22 +108,62 @@ public record KernelConfig(
         tasks,
         keys,
         port,
-        called);
+        called,
+        isolation);
   }
 
   /** The same with other published ports. */
   KernelConfig withPublished(List<PublishedPort> ports) {
-    return new KernelConfig(revision, overlays, ports, tasksHere, tasks, keys, port, called);
+    return new KernelConfig(
+        revision, overlays, ports, tasksHere, tasks, keys, port, called, isolation);
   }
 
   /** The same with other tasks. */
   KernelConfig withTasks(List<LocalTask> others) {
-    return new KernelConfig(revision, overlays, published, tasksHere, others, keys, port, called);
+    return new KernelConfig(
+        revision, overlays, published, tasksHere, others, keys, port, called, isolation);
   }
 
   /** A node without anything to do. */
   public static KernelConfig empty(long revision) {
     return new KernelConfig(revision, List.of(), List.of(), Set.of(), List.of());
+  }
+
+  /**
+   * What confines the tasks of named scopes on a node.
+   *
+   * @param overlays the VXLAN identifiers of those overlays that belong to such scopes
+   * @param nodes the addresses of all nodes, which these tasks call only at the following ports
+   * @param mesh the ports that are published on all addresses of all nodes
+   * @param routers the ports that routers publish in host mode
+   * @param callers the addresses of nodes and routers on the ingress network
+   * @param links the address on the ingress network of each such task that runs here and has one
+   */
+  public record Isolation(
+      List<Integer> overlays,
+      List<Ip> nodes,
+      List<PublishedPort> mesh,
+      List<PublishedPort> routers,
+      List<Ip> callers,
+      Map<NetworkNamespace, Ip> links) {
+
+    /** For a node without such tasks. */
+    public static final Isolation NONE =
+        new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
+
+    /** Copies all. */
+    public Isolation {
+      overlays = List.copyOf(overlays);
+      nodes = List.copyOf(nodes);
+      mesh = List.copyOf(mesh);
+      routers = List.copyOf(routers);
+      callers = List.copyOf(callers);
+      links = Map.copyOf(links);
+    }
+
+    Isolation withOverlays(List<Integer> others) {
+      return new Isolation(others, nodes, mesh, routers, callers, links);
+    }
   }
 
   /**

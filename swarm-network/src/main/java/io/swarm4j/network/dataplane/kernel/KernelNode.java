@@ -172,7 +172,7 @@ public final class KernelNode {
       List<String> before = bridges();
       overlays = config.overlays();
       if (!bridges().equals(before)) {
-        onOverlays.accept(byNetwork());
+        onOverlays.accept(byNetwork(view));
       }
       local.reached(asOf);
       reached(config.revision());
@@ -221,7 +221,7 @@ public final class KernelNode {
   }
 
   private boolean completeIfReady(Ready ready) {
-    return isReady(ready.task()) && ready.done().complete(byNetwork());
+    return isReady(ready.task()) && ready.done().complete(overlaysFor(ready.task()));
   }
 
   /**
@@ -262,13 +262,16 @@ public final class KernelNode {
     return null;
   }
 
-  /** Completes with the overlays of all of a task's networks, once their bridges are there. */
+  /**
+   * Completes with the overlays of all of a task's networks, once their bridges are there. For a
+   * task of a named scope that excludes the ingress network, onto which {@link #started} brings it.
+   */
   public CompletionStage<Map<NetworkId, Overlay>> ready(Task task) {
     CompletableFuture<Map<NetworkId, Overlay>> done = new CompletableFuture<>();
     loop.execute(
         () -> {
           if (isReady(task)) {
-            done.complete(byNetwork());
+            done.complete(overlaysFor(task));
           } else {
             waiting.add(new Ready(task, done));
           }
@@ -276,13 +279,17 @@ public final class KernelNode {
     return done;
   }
 
+  private Map<NetworkId, Overlay> overlaysFor(Task task) {
+    return byNetwork(task.scope().isEmpty() ? view : view.in(task.scope()));
+  }
+
   private List<String> bridges() {
     return overlays.stream().map(overlay -> overlay.bridge() + overlay.address()).toList();
   }
 
-  private Map<NetworkId, Overlay> byNetwork() {
+  private Map<NetworkId, Overlay> byNetwork(View state) {
     Map<NetworkId, Overlay> byNetwork = new TreeMap<>();
-    for (Network network : view.networks()) {
+    for (Network network : state.networks()) {
       Overlay overlay = overlay(network.id());
       if (overlay != null) {
         byNetwork.put(network.id(), overlay);

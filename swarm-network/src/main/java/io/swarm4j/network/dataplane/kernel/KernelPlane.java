@@ -174,7 +174,7 @@ public final class KernelPlane implements AutoCloseable {
           KernelConfig present = inForce;
           if (present == null) {
             return false;
-          } else if (kernel.hasTable()) {
+          } else if (kernel.hasTables(present)) {
             return kernel.restoreRules(present);
           }
           restore(present);

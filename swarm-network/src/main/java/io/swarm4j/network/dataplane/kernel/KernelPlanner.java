@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class KernelPlanner {
   private final ServiceShares shares;
   private final Overlays overlays;
+  private final IsolationPlanner isolation;
   private final Map<TaskId, Latecomer> latecomers = new HashMap<>();
   private final Map<TaskId, Set<Integer>> proxied = new HashMap<>();
   private Map<TaskId, Outlook> outlooks = Map.of();
@@ -49,12 +50,14 @@ final class KernelPlanner {
   KernelPlanner(NodeId node, State state) {
     this.shares = new ServiceShares(node, state);
     this.overlays = new Overlays(node);
+    this.isolation = new IsolationPlanner(node);
   }
 
   /** Computes everything anew, as after a restart. */
   void reset(State state) {
     shares.reset(state);
     overlays.reset(state);
+    isolation.reset(state);
   }
 
   /**
@@ -66,6 +69,7 @@ final class KernelPlanner {
   boolean apply(List<Change> changes, State state) {
     return shares.apply(changes, state)
         | overlays.apply(changes, state)
+        | isolation.apply(changes)
         | changes.stream().anyMatch(KernelPlanner::bringsOtherKeys);
   }
 
@@ -104,7 +108,8 @@ final class KernelPlanner {
         tasks,
         keys,
         state.cluster().spec().dataPathPort(),
-        called(state, tasks));
+        called(state, tasks),
+        isolation.isolation(state, namespaces, shares::mesh));
   }
 
   /** The ports behind the engine's proxy, and the ways back to the engine's name server. */
@@ -175,17 +180,30 @@ final class KernelPlanner {
     StringJoiner id = new StringJoiner("+");
     Ip gateway = null;
     NameDetour detour = null;
+    Set<NetworkId> reached = new TreeSet<>();
     for (Task task : tasks) {
       id.add(task.id().toString());
-      if (networks(List.of(task)).size() > 1) {
+      List<NetworkId> own = reached(state, task);
+      reached.addAll(own);
+      if (isolation.isRouter(task)) {
+        reached.add(ServiceShare.ROUTED);
+      }
+      if (own.size() > 1) {
         gateway = gateway(state, task);
       }
       if (detour == null) {
         detour = detour(state, task, tasks);
       }
     }
-    return new LocalTask(
-        id.toString(), namespace, shares.virtual(new TreeSet<>(networks(tasks))), gateway, detour);
+    return new LocalTask(id.toString(), namespace, shares.virtual(reached), gateway, detour);
+  }
+
+  /** The networks on which a task makes calls: for that of a scope not the ingress network. */
+  private static List<NetworkId> reached(State state, Task task) {
+    List<NetworkId> all = networks(List.of(task));
+    return task.scope().isEmpty()
+        ? all
+        : all.stream().filter(id -> state.in(task.scope()).network(id) != null).toList();
   }
 
   private static List<NetworkId> networks(List<Task> tasks) {
@@ -227,13 +245,24 @@ final class KernelPlanner {
     return tasks.stream().flatMap(task -> task.attachments().stream()).map(Attachment::address);
   }
 
-  /** Published ports lead to a task on the ingress network, or else on its first. */
-  private @Nullable Ip gateway(State state, Task task) {
+  /**
+   * Published ports lead to a task of the default scope on the ingress network, or else on its
+   * first.
+   */
+  private static @Nullable Network entrance(State state, Task task) {
+    if (!task.scope().isEmpty()) {
+      Attachment wayOut = IsolationPlanner.wayOut(state, task);
+      return wayOut == null ? null : state.network(wayOut.network());
+    }
     Network ingress = NetworkLookup.ingress(state);
     boolean onIngress =
         ingress != null
             && task.attachments().stream().anyMatch(each -> each.network().equals(ingress.id()));
-    Network entrance = onIngress ? ingress : state.network(task.attachments().get(0).network());
+    return onIngress ? ingress : state.network(task.attachments().get(0).network());
+  }
+
+  private @Nullable Ip gateway(State state, Task task) {
+    Network entrance = entrance(state, task);
     if (entrance == null || entrance.spec().internal()) {
       return null;
     }

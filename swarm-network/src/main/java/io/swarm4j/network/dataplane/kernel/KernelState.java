@@ -2,6 +2,7 @@ package io.swarm4j.network.dataplane.kernel;
 
 import io.swarm4j.model.Ip;
 import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +18,7 @@ final class KernelState {
   private final int defaultPort;
   private final HostDevices devices;
   private final TaskNamespaces tasks;
+  private final IngressLinks links;
   private final NftChanges session;
   private final Ipsec ipsec;
   private final HostFirewall firewall;
@@ -36,6 +38,7 @@ final class KernelState {
     this.defaultPort = defaultPort;
     this.devices = new HostDevices(host, node);
     this.tasks = new TaskNamespaces(host);
+    this.links = new IngressLinks(host, devices);
     this.session = commands.nft(namespace);
     this.ipsec = new Ipsec(namespace, commands);
     this.firewall = new HostFirewall(host);
@@ -66,7 +69,15 @@ final class KernelState {
   /** Puts a configuration in the place of whatever there is of ours. */
   void replace(KernelConfig config) {
     ipsec.replace(encryption(config), EncryptionTable.of(config, port(config)));
+    IsolationTable isolation = isolation(config);
+    if (!isolation.isEmpty()) {
+      host.nft(isolation.create());
+    }
     devices.replace(config.overlays(), port(config));
+    if (isolation.isEmpty()) {
+      removeIsolation();
+    }
+    links.change(Isolation.NONE, config);
     tasks.connect(config.tasks(), config);
     host.nft(NatTable.ofHost(config).create(true));
     NatTable ipv6 = NatTable.ofHostIpv6(config);
@@ -89,6 +100,16 @@ final class KernelState {
 
   private Encryption encryption(KernelConfig config) {
     return Encryption.of(node, local, port(config), config);
+  }
+
+  private IsolationTable isolation(KernelConfig config) {
+    return new IsolationTable(config.isolation(), port(config));
+  }
+
+  private void removeIsolation() {
+    if (host.table("inet", IsolationTable.NAME) != null) {
+      host.nft(IsolationTable.removal());
+    }
   }
 
   private int port(KernelConfig config) {
@@ -117,10 +138,11 @@ final class KernelState {
     }
   }
 
-  /** Whether the host still has the table that {@link #replace} has made. */
-  boolean hasTable() {
-    return host.lines("nft", "list", "tables").stream()
-        .anyMatch(words -> List.of(words).equals(List.of("table", Family.V4.word, NatTable.NAME)));
+  /** Whether the host still has the tables that {@link #replace} has made. */
+  boolean hasTables(KernelConfig inForce) {
+    List<String> tables = host.run("nft", "list", "tables").lines().map(String::strip).toList();
+    return tables.contains("table " + Family.V4.table())
+        && (isolation(inForce).isEmpty() || tables.contains("table inet " + IsolationTable.NAME));
   }
 
   /** Puts routes and the rules of iptables back in place; returns whether any was not. */
@@ -164,6 +186,9 @@ final class KernelState {
     EncryptionTable table = EncryptionTable.of(before, port(before));
     EncryptionTable nextTable = EncryptionTable.of(after, port(after));
     ipsec.begin(last, next, table, nextTable);
+    // The overlay of a scope is confined for as long as its bridge is there.
+    IsolationTable both = isolation(after).withOverlaysOf(isolation(before));
+    change(isolation(before), both);
     // First traffic to removed endpoints stops, and last the routes to new ones take effect.
     devices.change(before.overlays(), after.overlays(), port(after));
     routing.change(before.overlays(), after.overlays());
@@ -177,9 +202,20 @@ final class KernelState {
       session.apply(changes);
     }
     changeHostIpv6(NatTable.ofHostIpv6(before), NatTable.ofHostIpv6(after));
+    links.change(before.isolation(), after);
     tasks.change(before, after);
     devices.removeGone(before.overlays(), after.overlays());
+    change(both, isolation(after));
     ipsec.end(last, next, table, nextTable);
+  }
+
+  private void change(IsolationTable before, IsolationTable after) {
+    List<String> changes = before.changesTo(after);
+    if (before.isEmpty() || after.isEmpty()) {
+      host.nft(changes);
+    } else if (!changes.isEmpty()) {
+      session.apply(changes);
+    }
   }
 
   /** There is a table as soon as there is anything for it. */
@@ -196,6 +232,8 @@ final class KernelState {
     found.addAll(tasks.differences(config));
     found.addAll(ipsec.differences(encryption(config), EncryptionTable.of(config, port(config))));
     Differences.add("nftables of the host", host, NatTable.ofHost(config), found);
+    found.addAll(isolation(config).differences(host));
+    found.addAll(links.differences(config.isolation()));
     found.addAll(firewall.differences());
     found.addAll(routing.differences(config.overlays()));
     Differences.add("nftables of the host for IPv6", host, NatTable.ofHostIpv6(config), found);
@@ -209,6 +247,7 @@ final class KernelState {
     host.nft(Family.V4.removal());
     removeIpv6();
     devices.removeAll();
+    removeIsolation();
     routing.remove();
   }
 

@@ -90,8 +90,13 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
 
   /** Our table as nft lists it; null if there is none. */
   @Nullable String table(Family family) {
+    return table(family.word, NatTable.NAME);
+  }
+
+  /** The same for any table. */
+  @Nullable String table(String family, String name) {
     try {
-      return run("nft", "-n", "list", "table", family.word, NatTable.NAME);
+      return run("nft", "-n", "list", "table", family, name);
     } catch (KernelException absent) {
       return null;
     }

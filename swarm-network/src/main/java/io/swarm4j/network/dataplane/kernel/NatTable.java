@@ -213,7 +213,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       for (Target target : port.targets()) {
         targets.add(target.address() + " . " + target.port());
       }
-      String key = protocol(port.protocol()) + " . " + port.port();
+      String key = key(port);
       if (port.bind() == null) {
         found.add(Kind.PORT, port.protocol(), key, targets);
       } else {
@@ -279,6 +279,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   /** A slot as nft lists a priority; from 1, because it lists 0 as {@code none}. */
   private static String priority(int slot) {
     return "0:" + Integer.toHexString(slot + 1);
+  }
+
+  /** Protocol and number of a port, as nft lists them. */
+  static String key(PublishedPort port) {
+    return protocol(port.protocol()) + " . " + port.port();
   }
 
   /** By number, as nft lists it. */
@@ -380,10 +385,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     String bound = Kind.BOUND.key(family) + " vmap @" + Kind.BOUND.map;
     String port = Kind.PORT.key(family) + " vmap @" + Kind.PORT.map;
     String open = "ip daddr != " + LOOPBACK + " fib daddr type local " + port;
+    String ofScope = "iifname \"s4jb*\" " + Steering.MARKED + " " + port; // see IsolationTable
     createHook(
         "prerouting",
         -100 + LATER,
-        List.of(NAMES, "ip daddr != " + LOOPBACK + " " + bound, open),
+        List.of(NAMES, "ip daddr != " + LOOPBACK + " " + bound, open, ofScope),
         commands);
     createHook(
         "output",

@@ -28,14 +28,19 @@ final class ServiceShares {
   private final TreeMap<ServiceId, ServiceShare> shares = new TreeMap<>();
   private final Map<Set<NetworkId>, List<VirtualService>> virtual = new HashMap<>();
   private Map<String, List<Ip>> interfaces = Map.of();
+  private State state;
   private @Nullable List<PublishedPort> published;
+  private @Nullable List<PublishedPort> mesh;
+  private @Nullable Map<NetworkId, List<VirtualService>> byNetwork;
 
   ServiceShares(NodeId node, State state) {
     this.node = node;
+    this.state = state;
     this.endpoints = EndpointTable.of(state);
   }
 
   void reset(State state) {
+    this.state = state;
     endpoints.reset(state);
     reset();
   }
@@ -49,14 +54,17 @@ final class ServiceShares {
   private void forget() {
     virtual.clear();
     published = null;
+    mesh = null;
+    byNetwork = null;
   }
 
   private ServiceShare share(ServiceId service) {
-    return ServiceShare.of(endpoints.frontends(service), node, interfaces);
+    return ServiceShare.of(endpoints.frontends(service), node, interfaces, state);
   }
 
   /** Follows the state; whether anything is other than before. */
   boolean apply(List<Change> changes, State state) {
+    this.state = state;
     boolean changed = false;
     for (ServiceId service : endpoints.apply(changes, state)) {
       ServiceShare now = share(service);
@@ -92,6 +100,16 @@ final class ServiceShares {
     return all;
   }
 
+  /** The ports that are open on all addresses of all nodes, without their targets. */
+  List<PublishedPort> mesh() {
+    List<PublishedPort> all = mesh;
+    if (all == null) {
+      all = List.copyOf(shares.values().stream().flatMap(share -> share.mesh().stream()).toList());
+      mesh = all;
+    }
+    return all;
+  }
+
   /** The services on these networks; the same list each time, until any of all services changes. */
   List<VirtualService> virtual(Set<NetworkId> networks) {
     return virtual.computeIfAbsent(networks, this::find);
@@ -99,12 +117,21 @@ final class ServiceShares {
 
   private List<VirtualService> find(Set<NetworkId> networks) {
     List<VirtualService> found = new ArrayList<>();
-    for (NetworkId network : networks) {
-      shares
-          .values()
-          .forEach(each -> found.addAll(each.virtual().getOrDefault(network, List.of())));
-    }
+    networks.forEach(network -> found.addAll(byNetwork().getOrDefault(network, List.of())));
     return List.copyOf(found);
+  }
+
+  private Map<NetworkId, List<VirtualService>> byNetwork() {
+    if (byNetwork == null) {
+      Map<NetworkId, List<VirtualService>> all = new HashMap<>();
+      for (ServiceShare share : shares.values()) {
+        share
+            .virtual()
+            .forEach((id, own) -> all.computeIfAbsent(id, none -> new ArrayList<>()).addAll(own));
+      }
+      byNetwork = all;
+    }
+    return byNetwork;
   }
 
   Set<MissingInterface> missing() {

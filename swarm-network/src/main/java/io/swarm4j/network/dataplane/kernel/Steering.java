@@ -27,6 +27,9 @@ final class Steering {
   /** The statement that leads a packet into an overlay. */
   static final String MARK = "meta mark set meta mark | " + BIT;
 
+  /** Matches after that statement. */
+  static final String MARKED = "meta mark & " + BIT + " != 0";
+
   /** Matches unless the client is a machine that shares its address with an overlay. */
   static final String NOT_FOREIGN = "ct mark & " + BIT + " == 0";
 

@@ -169,7 +169,7 @@ final class TaskNamespaces {
   }
 
   /** A task may end at any time, and its namespace with it: then there is nothing to change. */
-  private static void unlessGone(NetworkNamespace namespace, Runnable change) {
+  static void unlessGone(NetworkNamespace namespace, Runnable change) {
     if (!namespace.exists()) {
       return;
     }

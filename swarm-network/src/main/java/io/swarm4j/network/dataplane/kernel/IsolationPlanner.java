@@ -1,0 +1,160 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import io.swarm4j.network.ipam.Holdings;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Works out what confines the tasks of scopes on one node. Not thread-safe. */
+final class IsolationPlanner {
+  private final NodeId node;
+  private final Map<ServiceId, Service> routers = new TreeMap<>();
+
+  IsolationPlanner(NodeId node) {
+    this.node = node;
+  }
+
+  void reset(State state) {
+    routers.clear();
+    state.services().forEach(this::note);
+  }
+
+  /** Follows the state; whether anything has changed that overlays and services do not show. */
+  boolean apply(List<Change> changes) {
+    boolean changed = false;
+    for (Change change : changes) {
+      if (change.latest() instanceof Service service) {
+        changed |= routers.remove(service.id()) != null;
+        changed |= change.after() != null && note(service);
+      } else if (change.before() instanceof Node before && change.after() instanceof Node after) {
+        changed |= !before.status().address().equals(after.status().address());
+      }
+    }
+    return changed;
+  }
+
+  private boolean note(Service service) {
+    boolean routes = NetworkLookup.isRouter(service);
+    if (routes) {
+      routers.put(service.id(), service);
+    }
+    return routes;
+  }
+
+  boolean isRouter(Task task) {
+    return routers.containsKey(task.serviceId());
+  }
+
+  /**
+   * The whole of it.
+   *
+   * @param namespaces of the tasks that run here
+   * @param mesh the ports that are open on all addresses of all nodes
+   */
+  Isolation isolation(
+      State state, Map<TaskId, NetworkNamespace> namespaces, Supplier<List<PublishedPort>> mesh) {
+    Set<Integer> overlays = new TreeSet<>();
+    Node self = state.node(node);
+    for (Attachment own : self == null ? List.<Attachment>of() : self.attachments()) {
+      Network network = state.network(own.network());
+      if (network != null && !network.scope().isEmpty()) {
+        overlays.add(network.vni());
+      }
+    }
+    if (self == null || overlays.isEmpty()) {
+      return Isolation.NONE;
+    }
+    Network ingress = NetworkLookup.ingress(state);
+    Map<NetworkNamespace, Ip> links = new HashMap<>();
+    if (on(ingress, self.attachments()).findAny().isPresent()) {
+      namespaces.forEach(
+          (id, namespace) -> {
+            Task task = state.task(id);
+            if (task != null && !task.scope().isEmpty() && Holdings.isHolder(task)) {
+              on(ingress, task.attachments()).forEach(address -> links.put(namespace, address));
+            }
+          });
+    }
+    return new Isolation(
+        List.copyOf(overlays),
+        addressesOfNodes(state),
+        mesh.get(),
+        portsOfRouters(),
+        callers(state, ingress),
+        links);
+  }
+
+  private static List<Ip> addressesOfNodes(State state) {
+    return state.nodes().stream()
+        .flatMap(each -> Stream.of(each.status().address(), each.description().dataPathAddress()))
+        .filter(address -> !address.isEmpty())
+        .map(Ip::parse)
+        .distinct()
+        .toList();
+  }
+
+  private List<PublishedPort> portsOfRouters() {
+    return routers.values().stream()
+        .flatMap(router -> router.endpoint().ports().stream())
+        .filter(port -> port.publishMode() == PortSpec.PublishMode.HOST && port.bind().isEmpty())
+        .map(port -> new PublishedPort(null, port.protocol(), port.published(), List.of()))
+        .toList();
+  }
+
+  private List<Ip> callers(State state, @Nullable Network ingress) {
+    List<Attachment> held = new ArrayList<>();
+    state.nodes().forEach(each -> held.addAll(each.attachments()));
+    for (ServiceId router : routers.keySet()) {
+      state.tasksOf(router).stream()
+          .filter(Holdings::isHolder)
+          .forEach(task -> held.addAll(task.attachments()));
+    }
+    return on(ingress, held).distinct().sorted().toList();
+  }
+
+  private static Stream<Ip> on(@Nullable Network network, List<Attachment> attachments) {
+    return attachments.stream()
+        .filter(each -> network != null && each.network().equals(network.id()))
+        .map(Attachment::address)
+        .filter(Ip::isV4);
+  }
+
+  /**
+   * Where a task of a scope has its default route, and where the published ports of its own node
+   * lead; null if all of its networks are internal.
+   */
+  static @Nullable Attachment wayOut(State state, Task task) {
+    for (Attachment attachment : task.attachments()) {
+      Network network = state.network(attachment.network());
+      if (network != null
+          && !network.spec().internal()
+          && !network.spec().ingress()
+          && attachment.address().isV4()) {
+        return attachment;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,186 @@
+package io.swarm4j.network.dataplane.kernel;
+
+import io.swarm4j.model.Ip;
+import io.swarm4j.network.dataplane.Difference;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.Isolation;
+import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The nftables table of a host that confines what comes from the overlays of scopes. It tells them
+ * by their bridges, whatever the source address. Its rules are the same for any number of scopes,
+ * and a host without such an overlay does not have it.
+ *
+ * <p>{@link NatTable} keeps all overlays apart from each other; {@link IngressLinks} guards the one
+ * that scopes share.
+ *
+ * @param port the UDP port of overlays
+ */
+record IsolationTable(Isolation isolation, int port) {
+  static final String NAME = "swarm4j_scopes";
+
+  private static final String TABLE = "inet " + NAME;
+  private static final String FROM_SCOPE = "iifname @bridges ";
+  private static final String ANSWER = "ct state established,related accept";
+  private static final String QUERY =
+      "meta l4proto { tcp, udp } th dport 53 fib daddr . iif type local accept";
+  private static final String TO_ROUTER = "meta nfproto ipv4 meta l4proto . th dport @routers";
+
+  /** Behind connection tracking, and before all translations. */
+  private static final int BEFORE_NAT = -110;
+
+  /**
+   * A call of any node at a port of the routing mesh is marked, so that this node translates it. It
+   * must not travel to the node that was called: a program of that host may hold the port there.
+   */
+  private static final List<String> CALLS =
+      List.of(
+          QUERY,
+          TO_ROUTER + " accept",
+          "meta nfproto ipv4 meta l4proto . th dport @mesh " + Steering.MARK + " accept",
+          "drop");
+
+  private static final List<String> ENTERING =
+      List.of(
+          ANSWER, QUERY, "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept", "drop");
+
+  /**
+   * VXLAN may leave for no address: nodes take it at all of theirs, also at those that the swarm
+   * does not know. The last addresses are those of the clouds' metadata services.
+   */
+  private List<String> leaving() {
+    return List.of(
+        "oifname \"s4jb*\" accept",
+        ANSWER,
+        "udp dport " + port + " drop",
+        "oifname \"docker*\" drop",
+        "ip daddr @nodes " + TO_ROUTER + " accept",
+        "ip daddr @nodes drop",
+        "ip6 daddr @nodes6 drop",
+        "ip daddr 169.254.0.0/16 drop",
+        "ip6 daddr { fd00:ec2::254, fd20:ce::254 } drop");
+  }
+
+  boolean isEmpty() {
+    return isolation.overlays().isEmpty();
+  }
+
+  /** The same with the overlays of another one, too. */
+  IsolationTable withOverlaysOf(IsolationTable other) {
+    if (isEmpty()) {
+      return other;
+    }
+    List<Integer> all =
+        Stream.concat(isolation.overlays().stream(), other.isolation.overlays().stream())
+            .distinct()
+            .toList();
+    return new IsolationTable(isolation.withOverlays(all), port);
+  }
+
+  /** The commands that remove it, whether it is there or not. */
+  static List<String> removal() {
+    return List.of("add table " + TABLE, "delete table " + TABLE);
+  }
+
+  /** The commands that put it in the place of whatever there is under its name. */
+  List<String> create() {
+    List<String> commands = new ArrayList<>(removal());
+    commands.add("table " + TABLE + " { comment \"made by swarm4j\"; }");
+    set("bridges", "ifname", commands);
+    set("nodes", "ipv4_addr", commands);
+    set("nodes6", "ipv6_addr", commands);
+    set("mesh", "inet_proto . inet_service", commands);
+    set("routers", "inet_proto . inet_service", commands);
+    chain("calls", "", CALLS, commands);
+    chain("entering", "", ENTERING, commands);
+    chain("leaving", "", leaving(), commands);
+    List<String> toNodes =
+        Stream.of("ip daddr @nodes", "fib daddr type local")
+            .map(node -> FROM_SCOPE + "ct state new " + node + " goto calls")
+            .toList();
+    hook("prerouting", BEFORE_NAT, toNodes, commands);
+    hook("input", 0, List.of(FROM_SCOPE + "goto entering"), commands);
+    hook("forward", 0, List.of(FROM_SCOPE + "goto leaving"), commands);
+    elements().forEach((set, elements) -> change("add", set, elements, commands));
+    return commands;
+  }
+
+  private static void set(String name, String type, List<String> commands) {
+    commands.add("add set " + TABLE + " " + name + " { type " + type + "; }");
+  }
+
+  private static void hook(String hook, int priority, List<String> rules, List<String> commands) {
+    chain(hook, " { type filter hook " + hook + " priority " + priority + "; }", rules, commands);
+  }
+
+  private static void chain(String name, String kind, List<String> rules, List<String> commands) {
+    commands.add("add chain " + TABLE + " " + name + kind);
+    rules.forEach(rule -> commands.add("add rule " + TABLE + " " + name + " " + rule));
+  }
+
+  private static void change(
+      String verb, String set, List<String> elements, List<String> commands) {
+    if (!elements.isEmpty()) {
+      commands.add(
+          verb + " element " + TABLE + " " + set + " { " + String.join(", ", elements) + " }");
+    }
+  }
+
+  /** The commands that turn this table into another. */
+  List<String> changesTo(IsolationTable next) {
+    if (next.isEmpty()) {
+      return isEmpty() ? List.of() : removal();
+    } else if (isEmpty()) {
+      return next.create();
+    }
+    List<String> commands = new ArrayList<>();
+    if (!equals(next)) {
+      Map<String, List<String>> before = elements();
+      next.elements()
+          .forEach(
+              (set, after) -> {
+                var difference = ListDifference.of(before.getOrDefault(set, List.of()), after);
+                change("delete", set, difference.gone(), commands);
+                change("add", set, difference.added(), commands);
+              });
+    }
+    return commands;
+  }
+
+  /** By set, as nft lists them. */
+  private Map<String, List<String>> elements() {
+    List<Ip> nodes = isolation.nodes();
+    return new TreeMap<>(
+        Map.of(
+            "bridges", isolation.overlays().stream().map(vni -> "\"s4jb" + vni + "\"").toList(),
+            "nodes", nodes.stream().filter(Ip::isV4).map(Ip::toString).toList(),
+            "nodes6", nodes.stream().filter(ip -> !ip.isV4()).map(Ip::toString).toList(),
+            "mesh", keys(isolation.mesh()),
+            "routers", keys(isolation.routers())));
+  }
+
+  private static List<String> keys(List<PublishedPort> ports) {
+    return ports.stream().map(NatTable::key).distinct().toList();
+  }
+
+  /** What differs in the table that a host has. */
+  List<Difference> differences(NamespaceTools host) {
+    List<Difference> found = new ArrayList<>();
+    if (!isEmpty()) {
+      Map<String, Map<String, String>> actual = NftListing.read(host.table("inet", NAME));
+      elements()
+          .forEach(
+              (set, elements) -> {
+                Map<String, String> intended = new TreeMap<>();
+                elements.forEach(element -> intended.put(element, ""));
+                String place = "nftables of the host for scopes, " + set + " ";
+                Differences.add(place, intended, actual.getOrDefault(set, Map.of()), found);
+              });
+    }
+    return found;
+  }
+}
