@@ -45,6 +45,9 @@ class DocumentedCodeTest {
           Map.entry("docs/networking.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),
           Map.entry("docs/processes.md", TESTS + "ServerSnippets.java"),
+          Map.entry(
+              "docs/records.md",
+              "swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java"),
           Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/scopes.md", TESTS + "ScopesPageTest.java"),
           Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),

@@ -12,16 +12,19 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
+import io.swarm4j.internal.api.ControllerHost;
 import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
 import io.swarm4j.internal.api.RebalanceApi;
+import io.swarm4j.internal.api.RecordsApi;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.internal.api.TasksApi;
+import io.swarm4j.internal.api.TransactCall;
 import io.swarm4j.internal.api.VolumesApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.internal.history.HistoryApi;
@@ -173,6 +176,65 @@ public final class Swarm implements AutoCloseable {
   /** Which node has which volume. */
   public SwarmVolumes volumes() {
     return new VolumesApi(own);
+  }
+
+  /**
+   * The program's own records of a kind, in this scope.
+   *
+   * @param kind 1 to 63 letters, digits, '_', '.' and '-'
+   */
+  public <T> Records<T> records(String kind, Records.Codec<T> codec) {
+    return new RecordsApi<>(own, kind, codec);
+  }
+
+  /**
+   * Changes records, services and other objects together: all or nothing, and once for each request
+   * id of this scope. An id is kept for 24 hours, unless the swarm has more than 100,000.
+   *
+   * <p>{@code work} is called on this thread, and again on a thread of the swarm whenever what it
+   * read has changed before the commit; it must not wait for the swarm. What it throws is thrown
+   * here, and nothing is written.
+   *
+   * <p>If the id was committed before, nothing is written. The content must then be the same: the
+   * calls on the transaction, with their arguments, up to and including the first read. To tell
+   * requests apart that differ only after it, use {@link #transact(String, String, Consumer)}.
+   *
+   * @return the revision of the commit, also when that was an earlier call's
+   * @throws ConflictException if the id was used with other content
+   * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call
+   */
+  public long transact(String requestId, Consumer<SwarmTransaction> work) {
+    return TransactCall.of(own, requestId, null, work).join();
+  }
+
+  /**
+   * Like {@link #transact(String, Consumer)}, for a request that says what it is. {@code work} is
+   * not called if the id was committed before.
+   *
+   * @param content such as the body of an HTTP request; only its hash is stored
+   */
+  public long transact(String requestId, String content, Consumer<SwarmTransaction> work) {
+    return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work).join();
+  }
+
+  /** Asynchronous version of {@link #transact(String, Consumer)}. */
+  public CompletionStage<Long> transactAsync(String requestId, Consumer<SwarmTransaction> work) {
+    return TransactCall.of(own, requestId, null, work).start();
+  }
+
+  /** Asynchronous version of {@link #transact(String, String, Consumer)}. */
+  public CompletionStage<Long> transactAsync(
+      String requestId, String content, Consumer<SwarmTransaction> work) {
+    return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work)
+        .start();
+  }
+
+  /**
+   * Runs a controller for some records whenever the manager of this process leads. Register it in
+   * every process that can lead.
+   */
+  public Controller.Registration control(Records<?> records, Controller controller) {
+    return ControllerHost.start(own, records, controller);
   }
 
   public Stacks stacks() {

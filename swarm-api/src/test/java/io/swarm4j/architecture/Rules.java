@@ -128,7 +128,7 @@ final class Rules {
         .resideOutsideOfPackage("io.swarm4j.store.codec")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration)(\\$.*)?")
+            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|Fingerprint)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ public final class Manager {
   private final Dispatcher dispatcher;
   private final ControlLoop control;
   private volatile boolean leading;
+  private final AtomicLong leaderships = new AtomicLong();
   private volatile CompletableFuture<@Nullable Void> begun =
       CompletableFuture.completedFuture(null);
 
@@ -71,6 +73,11 @@ public final class Manager {
   /** Whether it leads, as far as other threads can know. Any thread. */
   public boolean isLeading() {
     return leading;
+  }
+
+  /** A number that differs for each time that it leads; 0 while it does not. Any thread. */
+  public long leadership() {
+    return leading ? leaderships.get() : 0;
   }
 
   /**
@@ -128,6 +135,7 @@ public final class Manager {
     public void gained() {
       CompletableFuture<@Nullable Void> first = new CompletableFuture<>();
       begun = first;
+      leaderships.incrementAndGet();
       leading = true;
       loop.execute(
           () -> control.offer(tx -> {}).whenComplete((done, lost) -> first.complete(null)));

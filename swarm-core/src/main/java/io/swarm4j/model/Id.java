@@ -6,7 +6,16 @@ package io.swarm4j.model;
  * <p>Ids are values; two ids of different types are never equal. They order like their text form.
  */
 public sealed interface Id extends Comparable<Id>
-    permits ClusterId, ConfigId, NetworkId, NodeId, ScopeId, SecretId, ServiceId, TaskId, VolumeId {
+    permits ClusterId,
+        ConfigId,
+        NetworkId,
+        NodeId,
+        RecordId,
+        ScopeId,
+        SecretId,
+        ServiceId,
+        TaskId,
+        VolumeId {
 
   /** The upper 64 bits. */
   long hi();

@@ -2,7 +2,7 @@ package io.swarm4j.model;
 
 /** An object of the replicated state. */
 public sealed interface StoreObject
-    permits Cluster, Config, Network, Node, Scope, Secret, Service, Task, Volume {
+    permits Cluster, Config, Network, Node, Scope, Secret, Service, StoredRecord, Task, Volume {
 
   /** Its identity, unique over all objects. */
   Id id();

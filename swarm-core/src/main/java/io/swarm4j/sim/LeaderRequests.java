@@ -5,6 +5,7 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,25 @@ final class LeaderRequests {
         : managers.get(turn++ % managers.size()).submit(request);
   }
 
+  /** A manager without power answers nothing, and the caller's connection to it would break. */
+  private void failIfLost(Manager asked, CompletableFuture<?> result) {
+    Timer look =
+        loop.schedule(
+            PAUSE,
+            () -> {
+              if (cluster.machines().stream()
+                  .anyMatch(name -> asked.equals(cluster.machine(name).manager))) {
+                failIfLost(asked, result);
+              } else {
+                result.completeExceptionally(
+                    new UnavailableException(
+                        "the leader was lost before it answered; check whether the change took"
+                            + " effect before you repeat it"));
+              }
+            });
+    var unused = result.whenComplete((value, failure) -> look.cancel());
+  }
+
   <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
     submit(request, result, cluster.time().elapsed().plus(PATIENCE));
@@ -66,6 +86,7 @@ final class LeaderRequests {
                   result.completeExceptionally(failure);
                 }
               });
+      failIfLost(leader, result);
     } else if (cluster.time().elapsed().compareTo(deadline) >= 0) {
       result.completeExceptionally(
           new UnavailableException("the simulated swarm does not have a leader"));

@@ -53,6 +53,7 @@ public final class Scenarios {
         roleChanges(),
         convergence(),
         ClusterStory.scenario(),
+        TransactionsStory.scenario(),
         forwarded(anything()),
         forwarded(operations()));
   }

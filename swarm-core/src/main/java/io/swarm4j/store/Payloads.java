@@ -8,10 +8,13 @@ import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import java.util.List;
 import java.util.Map;
 
-/** What is large in the state: contents of secrets and configs, and texts that users give. */
+/**
+ * What is large in the state: contents of secrets, configs and records, and texts that users give.
+ */
 final class Payloads {
 
   private Payloads() {}
@@ -20,6 +23,8 @@ final class Payloads {
   static int bytes(StoreObject object) {
     if (object instanceof Config config) {
       return config.spec().data().size();
+    } else if (object instanceof StoredRecord record) {
+      return record.value().size();
     }
     return object instanceof Secret secret ? secret.spec().data().size() : 0;
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
@@ -18,6 +19,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
@@ -215,6 +217,26 @@ record ScopedTransaction(StoreTransaction whole, Confinement rule) implements Tr
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
     return whole.volumeTable().claimed(confinedTo(), source, slot);
+  }
+
+  @Override
+  public @Nullable StoredRecord record(RecordId id) {
+    return rule.own(whole.record(id));
+  }
+
+  @Override
+  public List<StoredRecord> records(String kind) {
+    return whole.recordTable().of(confinedTo(), kind);
+  }
+
+  @Override
+  public int recordCount() {
+    return whole.recordTable().total(confinedTo()).count();
+  }
+
+  @Override
+  public long recordBytes() {
+    return whole.recordTable().total(confinedTo()).bytes();
   }
 
   @Override

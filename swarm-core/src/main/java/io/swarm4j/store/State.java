@@ -8,6 +8,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
@@ -17,6 +18,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
@@ -90,6 +92,25 @@ public interface State {
     return null;
   }
 
+  default @Nullable StoredRecord record(RecordId id) {
+    return null;
+  }
+
+  /** The records of a kind in the scope in which names are resolved. */
+  default List<StoredRecord> records(String kind) {
+    return List.of();
+  }
+
+  /** How many records that scope has, without those of reserved kinds. */
+  default int recordCount() {
+    return 0;
+  }
+
+  /** How many bytes their values have. */
+  default long recordBytes() {
+    return 0;
+  }
+
   /** Any object by its id. */
   default @Nullable StoreObject object(Id id) {
     if (id instanceof TaskId task) {
@@ -106,6 +127,8 @@ public interface State {
       return config(config);
     } else if (id instanceof VolumeId volume) {
       return volume(volume);
+    } else if (id instanceof RecordId record) {
+      return record(record);
     } else if (id instanceof ScopeId scope) {
       return scope(scope);
     }

@@ -13,6 +13,7 @@ import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
@@ -21,6 +22,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
@@ -71,6 +73,7 @@ public final class StoreTransaction implements Transaction {
   private PersistentMap<ConfigId, Config> configs;
   private VolumeTable volumes;
   private ScopeTable scopes;
+  private RecordTable records;
   private PersistentMap<Name, Id> names;
   private @Nullable Meta lastMeta;
   private boolean deleted;
@@ -101,6 +104,7 @@ public final class StoreTransaction implements Transaction {
     this.configs = base.configs();
     this.volumes = base.volumes();
     this.scopes = base.scopes();
+    this.records = base.records();
     this.names = base.names();
   }
 
@@ -146,7 +150,9 @@ public final class StoreTransaction implements Transaction {
     } else if (object instanceof Service service && before instanceof Service old) {
       requireSpecs(old, service);
     }
-    T stored = (T) object.withMeta(before == null ? created(object) : updated(before.meta()));
+    Meta meta =
+        before == null ? created(object) : updated(before.meta()).ownedBy(before.meta().owner());
+    T stored = (T) object.withMeta(meta.ownedBy(object.meta().owner()));
     write(stored, before);
     return stored;
   }
@@ -265,6 +271,7 @@ public final class StoreTransaction implements Transaction {
     Change change = new Change(before, after);
     journal.add(change);
     scopes = scopes.after(change);
+    records = records.after(change);
   }
 
   private void indexService(Service service, @Nullable Service before) {
@@ -430,7 +437,8 @@ public final class StoreTransaction implements Transaction {
         && secrets == base.secrets()
         && configs == base.configs()
         && volumes == base.volumes()
-        && scopes == base.scopes();
+        && scopes == base.scopes()
+        && records == base.records();
   }
 
   /** An earlier state, made of a later one and the objects that differ. */
@@ -462,6 +470,7 @@ public final class StoreTransaction implements Transaction {
             configs,
             volumes,
             scopes,
+            records,
             frozen.slots(),
             frozen.onNode(),
             names,
@@ -490,6 +499,7 @@ public final class StoreTransaction implements Transaction {
     configs = to.configs();
     volumes = to.volumes();
     scopes = to.scopes();
+    records = to.records();
     names = to.names();
     journal.subList(savepoint.journalSize, journal.size()).clear();
     requests.subList(savepoint.requestCount, requests.size()).clear();
@@ -652,6 +662,40 @@ public final class StoreTransaction implements Transaction {
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
     return volumes.claimed(Scope.DEFAULT, source, slot);
+  }
+
+  @Override
+  public @Nullable StoredRecord record(RecordId id) {
+    return records.byId().get(id);
+  }
+
+  @Override
+  public List<StoredRecord> records(String kind) {
+    return records.of(Scope.DEFAULT, kind);
+  }
+
+  @Override
+  public int recordCount() {
+    return records.total(Scope.DEFAULT).count();
+  }
+
+  @Override
+  public long recordBytes() {
+    return records.total(Scope.DEFAULT).bytes();
+  }
+
+  RecordTable recordTable() {
+    return records;
+  }
+
+  /** The objects that name a record as their owner. */
+  public List<Id> ownedBy(RecordId owner) {
+    return records.ownedBy(owner);
+  }
+
+  /** The records that objects name as their owners; some may be gone. */
+  public Iterable<RecordId> owners() {
+    return records.owned().keys();
   }
 
   @Override

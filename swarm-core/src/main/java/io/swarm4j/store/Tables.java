@@ -40,6 +40,7 @@ record Tables(
     PersistentMap<ConfigId, Config> configs,
     VolumeTable volumes,
     ScopeTable scopes,
+    RecordTable records,
     PersistentMap<ServiceId, PersistentMap<SlotKey, List<TaskId>>> slots,
     PersistentMap<NodeId, PersistentSet<TaskId>> onNode,
     PersistentMap<Name, Id> names,
@@ -57,6 +58,7 @@ record Tables(
           PersistentMap.empty(),
           VolumeTable.EMPTY,
           ScopeTable.EMPTY,
+          RecordTable.EMPTY,
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
@@ -75,13 +77,14 @@ record Tables(
         configs,
         volumes,
         scopes,
+        records,
         slots,
         onNode,
         names,
         newChronicle);
   }
 
-  /** The same without what secrets and configs hold. */
+  /** The same without what secrets, configs and records hold. */
   Tables withoutPayloads() {
     return new Tables(
         revision,
@@ -94,6 +97,7 @@ record Tables(
         PersistentMap.empty(),
         volumes,
         scopes,
+        RecordTable.EMPTY,
         slots,
         onNode,
         names,

@@ -8,6 +8,7 @@ import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Secret;
@@ -16,6 +17,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.Volume;
@@ -116,6 +118,7 @@ public final class View implements State {
     all.addAll(secrets());
     all.addAll(configs());
     all.addAll(volumes());
+    all.addAll(owned(StoredRecord.class, tables.records().byId()));
     all.addAll(services());
     all.addAll(tasks());
     return all;
@@ -168,6 +171,7 @@ public final class View implements State {
                 tables.configs(),
                 none.volumes(),
                 tables.scopes(),
+                none.records(),
                 none.slots(),
                 none.onNode(),
                 none.names(),
@@ -286,6 +290,26 @@ public final class View implements State {
   @Override
   public List<Volume> volumesClaimed(String source, SlotKey slot) {
     return tables.volumes().claimed(rule.scope(), source, slot);
+  }
+
+  @Override
+  public @Nullable StoredRecord record(RecordId id) {
+    return rule.own(tables.records().byId().get(id));
+  }
+
+  @Override
+  public List<StoredRecord> records(String kind) {
+    return tables.records().of(rule.scope(), kind);
+  }
+
+  @Override
+  public int recordCount() {
+    return tables.records().total(rule.scope()).count();
+  }
+
+  @Override
+  public long recordBytes() {
+    return tables.records().total(rule.scope()).bytes();
   }
 
   @Override

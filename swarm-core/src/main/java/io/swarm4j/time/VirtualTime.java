@@ -138,7 +138,7 @@ public final class VirtualTime implements Time {
     while (!condition.getAsBoolean()) {
       Entry next = timers.peek();
       if (next == null || next.due > end) {
-        now = end;
+        now = Math.max(now, end); // a wait within a task may have gone beyond it
         return condition.getAsBoolean();
       }
       step();

@@ -1,9 +1,13 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.Convergence;
+import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.SimulatedApplication;
+import io.swarm4j.assembly.internal.SimulatedPlatform;
+import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.internal.assembly.Components;
+import io.swarm4j.internal.assembly.StoryPlatform;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.Tally;
@@ -28,13 +32,16 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import io.swarm4j.time.Time;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Supplies the simulator with the production reconcilers, admission rules and invariants. */
-public final class SimulatedEngine implements SimulatedParts, SimulatedApplication {
+public final class SimulatedEngine
+    implements SimulatedParts, SimulatedApplication, SimulatedPlatform.Factory {
   /** Room for a million tasks, and no part of the pools of overlays. */
   private static final String INGRESS = "172.16.0.0/12";
 
@@ -85,6 +92,16 @@ public final class SimulatedEngine implements SimulatedParts, SimulatedApplicati
   @Override
   public boolean readmits(State newest, StoreObject written) {
     return Readmission.holds(newest, written);
+  }
+
+  @Override
+  public SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder) {
+    return new StoryPlatform(time, manager, forwarder);
+  }
+
+  @Override
+  public List<String> problems(View view, Set<String> confirmed, boolean atRest) {
+    return StoryPlatform.problems(view, confirmed, atRest);
   }
 
   /** Release 2 brings a new singleton, and release 3 more shards. */

@@ -3,6 +3,7 @@ package io.swarm4j.jackson;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Secret;
+import io.swarm4j.model.StoredRecord;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -31,7 +32,7 @@ final class Plain {
         && (type.isRecord() || (type.isInterface() && type.isSealed()));
   }
 
-  /** What stands for a value; of a stored secret, as in the API, all but its content. */
+  /** What stands for a value; of a stored secret or record all but its content. */
   static @Nullable Object write(@Nullable Object value) {
     if (value == null
         || value instanceof String
@@ -53,7 +54,10 @@ final class Plain {
       entries.forEach((key, each) -> fields.put((String) key, write(each)));
       return fields;
     }
-    Object shown = value instanceof Secret secret ? secret.masked() : value;
+    Object shown =
+        value instanceof Secret secret
+            ? secret.masked()
+            : value instanceof StoredRecord record ? record.masked() : value;
     RecordShape shape = RecordShape.of(shown.getClass());
     if (shape.typeName() != null) {
       fields.put(TYPE, shape.typeName());

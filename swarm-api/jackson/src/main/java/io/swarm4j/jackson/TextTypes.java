@@ -6,6 +6,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.SecretId;
 import io.swarm4j.model.ServiceId;
@@ -27,6 +28,7 @@ final class TextTypes {
           Map.entry(ClusterId.class, ClusterId::parse),
           Map.entry(ConfigId.class, ConfigId::parse),
           Map.entry(NetworkId.class, NetworkId::parse),
+          Map.entry(RecordId.class, RecordId::parse),
           Map.entry(NodeId.class, NodeId::parse),
           Map.entry(ScopeId.class, ScopeId::parse),
           Map.entry(VolumeId.class, VolumeId::parse),

@@ -8,6 +8,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * other request, or if that judgement is no, the other manager catches up and runs the request
  * again.
  *
+ * <p>A transaction of a user states what it has read, and just that is checked. So records do not
+ * count as specified, and transactions that are independent of each other do not conflict.
+ *
  * <p>A request that is sent again because its answer was lost finds its objects changed, and its
  * sender has seen by its number that it was carried out. On the leader's loop only.
  */
@@ -51,18 +55,48 @@ final class ForwardedWrites implements Reconciler {
   /** Puts what a request did into {@code tx}, or refuses all of it. */
   Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
+    List<Premise> premises = request.premises();
     if (!writesWhatItRead(tx, request)
-        || !scopesAreOpen(tx, request)
-        || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
+        || !(premises == null
+            ? applyRequest(tx, request)
+            : applyTransaction((StoreTransaction) tx, request, premises))) {
       return new Outcome(null, newest);
     }
-    request.changes().puts().forEach(tx::put);
-    request.changes().deletes().forEach(tx::delete);
     if (tx instanceof StoreTransaction turn) {
       turn.carries(request.number());
       turn.by(request.changes().authors());
     }
     return new Outcome(tx.revision(), tx.revision());
+  }
+
+  private boolean applyRequest(Transaction tx, Write request) {
+    if (!scopesAreOpen(tx, request) || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
+      return false;
+    }
+    request.changes().puts().forEach(tx::put);
+    request.changes().deletes().forEach(tx::delete);
+    return true;
+  }
+
+  /** Its receipt is among its writes, so it cannot be applied twice; its scopes are among its premises. */
+  private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
+    if (!Premise.hold(premises, tx)) {
+      return false;
+    }
+    boolean sameState = request.base() == tx.revision() - 1 && tx.size() == 0;
+    boolean ofRecords = request.changes().puts().stream().allMatch(StoredRecord.class::isInstance);
+    boolean sameSpecs = !ofRecords && specified.noneSince(request, tx);
+    StoreTransaction.Savepoint before = tx.savepoint();
+    request.changes().deletes().forEach(tx::delete); // records only
+    for (StoreObject made : request.changes().puts()) {
+      boolean judged = sameState || (sameSpecs && !(made instanceof StoredRecord));
+      if (!judged && !readmission.test(tx, made)) {
+        tx.rollback(before);
+        return false;
+      }
+      tx.put(made);
+    }
+    return true;
   }
 
   /** Whether the objects that a request writes are those that it saw. */
@@ -112,13 +146,17 @@ final class ForwardedWrites implements Reconciler {
   }
 
   private static boolean isDeleted(Change change) {
-    return change.after() == null && !(change.latest() instanceof Task);
+    return change.after() == null
+        && !(change.latest() instanceof Task)
+        && !(change.latest() instanceof StoredRecord);
   }
 
   private static boolean isSpecified(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();
-    if (change.latest() instanceof Task || change.after() instanceof Volume) {
+    if (change.latest() instanceof Task
+        || change.latest() instanceof StoredRecord
+        || change.after() instanceof Volume) {
       return false;
     }
     if (before == null || after == null) {

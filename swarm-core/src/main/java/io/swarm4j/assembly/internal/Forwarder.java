@@ -193,7 +193,10 @@ public final class Forwarder implements AutoCloseable {
         sent = chance.nextLong();
         whenDone = () -> result.complete(asStored(value));
         applied.expect(sent);
-        send(write(view, tx, changes, actor, sent), whenDone, () -> result.complete(value));
+        send(
+            write(view, tx, changes, actor, sent).stating(value),
+            whenDone,
+            () -> result.complete(value));
       }
     }
 

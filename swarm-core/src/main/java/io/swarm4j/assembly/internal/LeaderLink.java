@@ -22,8 +22,25 @@ public interface LeaderLink {
    * @param expected for each put and delete in that order, the version of the object that it
    *     replaces; 0 for none
    * @param number identifies it; the same when it is sent again
+   * @param premises all that a transaction has read; null for another request
    */
-  record Write(long base, LogEntry changes, List<Long> expected, long number) {}
+  record Write(
+      long base,
+      LogEntry changes,
+      List<Long> expected,
+      long number,
+      @Nullable List<Premise> premises) {
+    public Write(long base, LogEntry changes, List<Long> expected, long number) {
+      this(base, changes, expected, number, null);
+    }
+
+    /** The same, resting on what the request's result states, if it does. */
+    Write stating(@Nullable Object result) {
+      return result instanceof Premise.Stated stated
+          ? new Write(base, changes, expected, number, stated.premises())
+          : this;
+    }
+  }
 
   /**
    * The leader's answer.

@@ -7,6 +7,7 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.store.State;
@@ -35,6 +36,10 @@ public final class Readmission {
     State state = whole.in(made.scope());
     StoreObject present = state.object(made.id());
     try {
+      if (made instanceof StoredRecord record) {
+        RecordLimits.check(state, record);
+        return true;
+      }
       if (made instanceof Service service) {
         service(state, (Service) present, service);
         return true;

@@ -10,6 +10,7 @@ import io.swarm4j.model.Meta;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.PayloadVersion;
 import io.swarm4j.store.State;
+import io.swarm4j.time.Ids;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -43,8 +44,13 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
   }
 
   @Override
-  Config make(ConfigSpec spec, int version) {
-    return new Config(host().ids().config(), Meta.NEW, spec, version);
+  ConfigSpec specOf(Config config) {
+    return config.spec();
+  }
+
+  @Override
+  Config make(ConfigSpec spec, int version, Ids ids) {
+    return new Config(ids.config(), Meta.NEW, spec, version);
   }
 
   @Override

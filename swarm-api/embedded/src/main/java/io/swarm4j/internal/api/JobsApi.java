@@ -46,7 +46,7 @@ public record JobsApi(Host host) implements Jobs {
     }
   }
 
-  private static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
+  static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
     check(service, parameters);
     if (!JobWrites.mayStart(service)) {
       int allowed = service.spec().effectiveJob().concurrentRuns();

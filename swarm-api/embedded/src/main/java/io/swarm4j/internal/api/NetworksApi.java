@@ -47,18 +47,27 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public CompletionStage<Network> createAsync(NetworkSpec spec) {
-    return host.submit(
-        tx -> {
-          NetworkSurroundings surroundings = host.network().surroundings(tx);
-          boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
-          NetworkSpec usable = ofStack ? surroundings.ofStack(tx, spec) : spec;
-          Admission.newNetwork(tx, usable, surroundings);
-          if (!usable.equals(spec)) {
-            LOG.warn(NetworkSurroundings.otherSubnet(tx, spec));
-          }
-          surroundings.shortfall(spec).ifPresent(LOG::warn);
-          return tx.put(Network.create(host.ids().network(), usable));
-        });
+    return host.submit(tx -> create(tx, spec, host.ids().network()));
+  }
+
+  /** Creates a network, unless it exists with this spec. */
+  void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
+    Network present = tx.networkNamed(spec.name());
+    if (present == null || !present.spec().equals(spec)) {
+      create(tx, spec, id);
+    }
+  }
+
+  private Network create(Transaction tx, NetworkSpec spec, NetworkId id) {
+    NetworkSurroundings surroundings = host.network().surroundings(tx);
+    boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
+    NetworkSpec usable = ofStack ? surroundings.ofStack(tx, spec) : spec;
+    Admission.newNetwork(tx, usable, surroundings);
+    if (!usable.equals(spec)) {
+      LOG.warn(NetworkSurroundings.otherSubnet(tx, spec));
+    }
+    surroundings.shortfall(spec).ifPresent(LOG::warn);
+    return tx.put(Network.create(id, usable));
   }
 
   @Override
@@ -68,6 +77,7 @@ public record NetworksApi(Host host) implements Networks {
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String network) {
+    ControllerCall.refuseWrite();
     NetworkId id = get(network).id();
     return host.watches()
         .awaitAsync(view -> !awaitsTasks(view, id), LAST_TASKS_LIMIT)

@@ -10,6 +10,7 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -33,15 +34,24 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   @Override
   public CompletionStage<Swarm> createAsync(String name, ScopeQuota quota) {
     Objects.requireNonNull(quota, "quota");
-    CompletionStage<Scope> created =
-        host.submit(
-            tx -> {
-              Scope scope =
-                  new Scope(host.ids().scope(), Meta.NEW, name, quota, tx.revision(), null);
-              requireFree(tx, name);
-              return tx.put(scope);
-            });
+    CompletionStage<Scope> created = host.submit(tx -> create(tx, name, quota, host.ids().scope()));
     return host.forUsers(created.thenApply(scope -> facade.apply(host.in(scope))));
+  }
+
+  private static Scope create(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
+    Scope scope = new Scope(id, Meta.NEW, name, quota, tx.revision(), null);
+    requireFree(tx, name);
+    return tx.put(scope);
+  }
+
+  /** Creates a scope, or changes its quota. */
+  static void apply(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
+    Scope present = tx.scopeNamed(name);
+    if (present == null || present.isRemoved()) {
+      create(tx, name, quota, id);
+    } else if (!present.quota().equals(quota)) {
+      tx.put(present.withQuota(quota));
+    }
   }
 
   private static void requireFree(State state, String name) {

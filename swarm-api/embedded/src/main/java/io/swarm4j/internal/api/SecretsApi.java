@@ -10,6 +10,7 @@ import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.store.State;
+import io.swarm4j.time.Ids;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -43,8 +44,13 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
   }
 
   @Override
-  Secret make(SecretSpec spec, int version) {
-    return new Secret(host().ids().secret(), Meta.NEW, spec, version);
+  SecretSpec specOf(Secret secret) {
+    return secret.spec();
+  }
+
+  @Override
+  Secret make(SecretSpec spec, int version, Ids ids) {
+    return new Secret(ids.secret(), Meta.NEW, spec, version);
   }
 
   @Override

@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -81,18 +82,21 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
+    ControllerCall.refuseWrite();
     // A request that writes nothing never reaches the leader, so it must not see a stale state.
     return host.forUsers(
         ImagePins.ask(registry, List.of(spec))
             .thenCombine(host.state().caughtUp(), (pins, current) -> pins)
-            .thenCompose(Actor.keep(pins -> host.submit(tx -> applied(tx, spec, pins)))));
+            .thenCompose(
+                Actor.keep(
+                    pins -> host.submit(tx -> applied(tx, spec, pins, host.ids()::service)))));
   }
 
-  private Service applied(Transaction tx, ServiceSpec spec, ImagePins pins) {
+  Service applied(Transaction tx, ServiceSpec spec, ImagePins pins, Supplier<ServiceId> id) {
     Service present = tx.serviceNamed(spec.name());
     if (present == null) {
       ReferenceWarnings.log(tx, spec);
-      return created(tx, pins.pin(spec, null), host.ids().service());
+      return created(tx, pins.pin(spec, null), id.get());
     }
     ServiceSpec wanted = pins.pin(spec, present.spec());
     if (wanted.task().forceUpdate() == 0) {

@@ -76,7 +76,8 @@ record StackRemoval(String stack, List<Service> services, List<Id> rest) {
     return stack;
   }
 
-  private static Map<Id, Service> users(State state, List<Service> services) {
+  /** For each network, secret and config that these services need, one of them. */
+  static Map<Id, Service> users(State state, List<Service> services) {
     Map<Id, Service> users = new HashMap<>();
     for (Service service : services) {
       for (ServiceSpec spec : ServiceWrites.neededSpecs(service)) {

@@ -31,6 +31,16 @@ public final class UpdateCall {
     }
   }
 
+  /** Calls the function of a transaction on this thread. */
+  void run(Runnable function) {
+    apply(
+        same -> {
+          function.run();
+          return same;
+        },
+        this);
+  }
+
   /** Sends the requests that the function has made if the update was stored, or else fails them. */
   void end(boolean stored) {
     deferred.forEach(gate -> gate.complete(stored));
@@ -43,6 +53,7 @@ public final class UpdateCall {
 
   /** Sends a request at once; that of an update function when the update is stored. */
   public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
+    ControllerCall.refuseWrite();
     UpdateCall call = CURRENT.get();
     if (call == null) {
       return request.get();
@@ -81,7 +92,7 @@ public final class UpdateCall {
     if (call != null) {
       call.end(false);
       throw new ConflictException(
-          "a blocking call is not allowed within an update function, which may be called more than"
+          "a blocking call is not allowed within an update function or a transaction, which may be called more than"
               + " once; make the call before or after the update");
     }
   }

@@ -16,6 +16,7 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
+import io.swarm4j.time.Ids;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -48,7 +49,9 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   abstract List<T> all(State state);
 
   /** A new version. */
-  abstract T make(S spec, int version);
+  abstract T make(S spec, int version, Ids ids);
+
+  abstract S specOf(T object);
 
   /** The spec with the label of a stack: a new version stays with the owner of its name. */
   abstract S inStack(S spec, @Nullable String stack);
@@ -73,15 +76,27 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
                 throw new ConflictException(
                     ConflictException.Kind.EXISTS, kind + " " + nameOf(spec) + " already exists");
               }
-              return put(tx, spec, 1);
+              return put(tx, spec, null, host.ids());
             })
         .thenApply(this::shown);
   }
 
-  private T put(Transaction tx, S spec, int version) {
-    T made = make(spec, version);
+  /** Creates it, or adds a version unless the latest one has this spec. */
+  void apply(Transaction tx, S spec, Ids ids) {
+    T last = latest(tx, nameOf(spec));
+    S wanted = last == null ? spec : inStack(spec, StackOwnership.of(last));
+    if (last == null || !specOf(last).equals(wanted)) {
+      put(tx, wanted, last, ids);
+    }
+  }
+
+  /** Stores the version that follows {@code last}, with the same owner. */
+  @SuppressWarnings("unchecked") // withMeta returns the type that it is called on
+  private T put(Transaction tx, S spec, @Nullable T last, Ids ids) {
+    T made = make(spec, last == null ? 1 : last.which().version() + 1, ids);
     Admission.payload(made);
-    return tx.put(made);
+    return tx.put(
+        last == null ? made : (T) made.withMeta(made.meta().ownedBy(last.meta().owner())));
   }
 
   public T addVersion(S spec) {
@@ -97,7 +112,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     if (last == null) {
       throw NotFoundException.of(kind, nameOf(spec));
     }
-    return put(tx, inStack(spec, StackOwnership.of(last)), last.which().version() + 1);
+    return put(tx, inStack(spec, StackOwnership.of(last)), last, host.ids());
   }
 
   public Rotation rotate(S spec, Duration timeout) {
@@ -207,10 +222,5 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
                 .thenComparing(each -> each.which().version()))
         .map(this::shown)
         .toList();
-  }
-
-  /** For new objects. */
-  Host host() {
-    return host;
   }
 }

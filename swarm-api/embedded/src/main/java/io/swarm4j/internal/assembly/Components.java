@@ -3,6 +3,8 @@ package io.swarm4j.internal.assembly;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
+import io.swarm4j.internal.api.Owners;
+import io.swarm4j.internal.api.Receipts;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.network.allocator.Allocator;
@@ -59,6 +61,7 @@ public final class Components {
     RestartSupervisor restarts = new RestartSupervisor();
     Scheduler scheduler = new Scheduler(placement);
     return List.of(
+        new Owners(),
         restarts,
         LocalData.keeper(restarts),
         new DeclaredServices(),
@@ -76,6 +79,7 @@ public final class Components {
         new Rebalancer(restarts, placement),
         new Preemption(restarts, scheduler::findVictims),
         new TaskReaper(),
+        new Receipts(),
         new ScopeReaper());
   }
 }

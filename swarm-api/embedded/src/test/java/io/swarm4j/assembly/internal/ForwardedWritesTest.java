@@ -9,26 +9,31 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Meta;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.MemoryLog;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.VirtualTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +108,57 @@ class ForwardedWritesTest {
     Secret made =
         new Secret(leader.control().ids().secret(), Meta.NEW, SecretSpec.of(name, "hush"), version);
     return tx -> tx.put(made);
+  }
+
+  private static Consumer<Transaction> record(String kind, String name) {
+    return tx -> tx.put(StoredRecord.of("", kind, name, Payload.of("1")));
+  }
+
+  private Write transactionOn(View base, Consumer<Transaction> work, Premise.Key... reads) {
+    Premise.Stated stated = () -> Stream.of(reads).map(key -> key.asIn(base)).toList();
+    return requestOn(base, work).stating(stated);
+  }
+
+  @Test
+  void independentTransactionsOnTheSameOldStateAreAllCommitted() {
+    View base = view();
+    List<Write> all = new ArrayList<>();
+    for (String name : List.of("a", "b", "c")) {
+      Premise.Key own = new Premise.Key(Premise.Type.RECORD, "", "app", name);
+      all.add(
+          transactionOn(
+              base, record("app", name).andThen(create(ServiceSpec.of(name, "idle"))), own));
+      all.add(transactionOn(base, record("user", name)));
+    }
+
+    assertThat(all).allMatch(this::isCommitted);
+    assertThat(view().services()).hasSize(3);
+  }
+
+  @Test
+  void recordsDoNotMakeOtherRequestsStale() {
+    Write request = requestOn(view(), secret("a", 1).andThen(secret("b", 1)));
+    write(record("app", "shop"));
+    write(tx -> tx.delete(RecordId.of("", "app", "shop")));
+
+    assertThat(isCommitted(request)).isTrue();
+  }
+
+  @Test
+  void aTransactionIsRefusedWholeIfWhatItReadHasChangedOrAWriteIsNotAdmitted() {
+    View base = view();
+    write(record("app", "shop"));
+    write(create(ServiceSpec.of("web", "idle")));
+    Consumer<Transaction> note = record("note", "n");
+
+    assertThat(
+            List.of(
+                transactionOn(base, note, new Premise.Key(Premise.Type.RECORD, "", "app", "shop")),
+                transactionOn(base, note, new Premise.Key(Premise.Type.LIST, "", "app", "")),
+                transactionOn(base, note, new Premise.Key(Premise.Type.SERVICE, "", "", "web")),
+                transactionOn(base, note.andThen(create(ServiceSpec.of("web", "idle"))))))
+        .noneMatch(this::isCommitted);
+    assertThat(view().records("note")).isEmpty();
   }
 
   @Test

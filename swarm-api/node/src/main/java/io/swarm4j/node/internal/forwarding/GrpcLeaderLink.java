@@ -15,7 +15,8 @@ public record GrpcLeaderLink(LeaderCalls calls) implements LeaderLink {
   @Override
   public CompletableFuture<LeaderLink.Outcome> send(Write write, Duration limit) {
     WriteRequest request =
-        new WriteRequest(write.base(), write.changes(), write.expected(), write.number());
+        new WriteRequest(
+            write.base(), write.changes(), write.expected(), write.number(), write.premises());
     CompletionStage<WriteOutcome> call = calls.call(NodeProtocol.WRITE, request, limit);
     CompletableFuture<LeaderLink.Outcome> answer = new CompletableFuture<>();
     call.whenComplete(

@@ -86,7 +86,11 @@ public record ManagerRpcService(
   public CompletionStage<WriteOutcome> write(WriteRequest request) {
     LeaderLink.Write write =
         new LeaderLink.Write(
-            request.base(), request.changes(), request.expected(), request.number());
+            request.base(),
+            request.changes(),
+            request.expected(),
+            request.number(),
+            request.premises());
     return early
         .decided()
         .thenCompose(now -> assembly.accept(write))

@@ -4,6 +4,7 @@ import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.assembly.internal.Premise;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.internal.Guests;
@@ -247,8 +248,14 @@ public final class NodeProtocol {
    * @param expected for each put and delete in that order, the version of the object that it
    *     replaces; 0 for none
    * @param number tells it from all other requests; the same when it is sent again
+   * @param premises all that a transaction has read; null for another request
    */
-  public record WriteRequest(long base, LogEntry changes, List<Long> expected, long number) {}
+  public record WriteRequest(
+      long base,
+      LogEntry changes,
+      List<Long> expected,
+      long number,
+      @SinceLevel(3) @Nullable List<Premise> premises) {}
 
   /**
    * What became of a write.

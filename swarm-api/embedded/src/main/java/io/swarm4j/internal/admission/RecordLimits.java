@@ -1,0 +1,37 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Check;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.State;
+
+/** What the records of one scope may take, because every manager has them all in memory. */
+public final class RecordLimits {
+  private static final int MOST_RECORDS = 100_000;
+  private static final long MOST_BYTES = 64L << 20;
+
+  private RecordLimits() {}
+
+  /** Refuses a record that its scope has no room for. */
+  public static void check(State any, StoredRecord record) {
+    if (record.isReserved()) {
+      return;
+    }
+    State state = any.in(record.scope());
+    StoredRecord before = state.record(record.id());
+    long bytes =
+        state.recordBytes() + record.value().size() - (before == null ? 0 : before.value().size());
+    String named = record.kind() + " " + record.name();
+    Check.of("Record")
+        .that(
+            before != null || state.recordCount() < MOST_RECORDS,
+            "name",
+            named,
+            "at most " + MOST_RECORDS + " records in a scope; remove some first")
+        .that(
+            bytes <= MOST_BYTES,
+            "value",
+            record.value().size() + " bytes for " + named,
+            "at most " + MOST_BYTES + " bytes in all records of a scope; remove some first")
+        .orThrow();
+  }
+}

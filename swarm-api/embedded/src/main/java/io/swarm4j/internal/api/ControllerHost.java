@@ -1,0 +1,82 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Controller;
+import io.swarm4j.Records;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.SwarmException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a controller whenever the manager of this process leads. Thread-safe. */
+public final class ControllerHost implements Controller.Registration {
+  /** Managers come and go behind a host, so it is asked; the fence does not depend on this. */
+  private static final Duration LOOK = Duration.ofMillis(100);
+
+  private final RecordsApi<?> records;
+  private final Controller controller;
+  private final Host host;
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+  private volatile @Nullable ControllerTerm term;
+
+  private ControllerHost(Host host, RecordsApi<?> records, Controller controller) {
+    this.host = host;
+    this.records = records;
+    this.controller = controller;
+  }
+
+  public static Controller.Registration start(
+      Host user, Records<?> records, Controller controller) {
+    Check.of("control").present(controller, "controller").orThrow();
+    user.watches().requireOpen();
+    ControllerHost started = new ControllerHost(user, RecordsApi.of(user, records), controller);
+    var unused = started.closed.whenComplete((done, failure) -> started.endTerm());
+    user.watches().untilClosed(started.closed);
+    user.watches().loop().execute(started::look);
+    return started;
+  }
+
+  private synchronized void look() {
+    if (closed.isDone()) {
+      return;
+    }
+    host.watches().loop().schedule(LOOK, this::look);
+    StateAccess state = host.whole().state();
+    try {
+      Manager leader = state.isLeading() && state.isLed() ? state.manager() : null;
+      ControllerTerm present = term;
+      if (present != null && !present.isOf(leader)) {
+        endTerm();
+      }
+      if (term == null && leader != null) {
+        term = ControllerTerm.begin(host, records, controller, leader);
+      }
+    } catch (SwarmException noManagerOrScope) {
+      endTerm();
+    }
+  }
+
+  private synchronized void endTerm() {
+    ControllerTerm present = term;
+    term = null;
+    if (present != null) {
+      present.end();
+    }
+  }
+
+  @Override
+  public SortedMap<String, String> problems() {
+    ControllerTerm present = term;
+    return present == null ? Collections.emptySortedMap() : present.problems();
+  }
+
+  @Override
+  public void close() {
+    closed.complete(true);
+  }
+}

@@ -1,0 +1,252 @@
+package io.swarm4j;
+
+import static io.swarm4j.Records.Codec.TEXT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.sim.InjectedFault;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class ControllersTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final SimulatedSwarm sim = SimulatedSwarm.builder().managers(3).start();
+  private final Swarm swarm = sim.swarm();
+  private final Records<String> apps = swarm.records("app", TEXT);
+  private final Records<String> notes = swarm.records("note", TEXT);
+  private final List<String> calls = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    sim.close();
+  }
+
+  private void reconcile(String name, SwarmTransaction tx) {
+    calls.add(name);
+    tx.get(apps, name)
+        .ifPresent(image -> tx.apply(ServiceSpec.of(name, image)).ownedBy(apps, name));
+  }
+
+  @Test
+  void aControllerFollowsItsRecordsAndWhatTheyOwnAndThenRests() {
+    apps.put("shop", "web:1");
+    apps.put("wiki", "web:1");
+    swarm.control(apps, this::reconcile);
+    sim.pass(Duration.ofMinutes(1));
+    calls.clear();
+
+    swarm.services().scale("shop", 5);
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(sim.running("shop")).hasSize(1);
+
+    swarm.services().remove("shop");
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(sim.running("shop")).hasSize(1);
+    assertThat(calls).containsOnly("shop");
+
+    calls.clear();
+    sim.pass(Duration.ofMinutes(10));
+    assertThat(calls).isEmpty();
+
+    sim.faults().now(InjectedFault.crash("wiki", 1));
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(calls).containsOnly("wiki");
+
+    calls.clear();
+    apps.remove("shop");
+    sim.pass(SECOND);
+    assertThat(calls).containsOnly("shop");
+    assertThat(swarm.history().ofService("wiki").get(0).actor()).isEqualTo("controller app");
+  }
+
+  @Test
+  void aNewLeaderLooksAtEveryRecord() {
+    swarm.control(apps, (name, tx) -> calls.add(name));
+    apps.put("shop", "1");
+    apps.put("wiki", "1");
+    sim.pass(SECOND);
+    calls.clear();
+
+    sim.faults().now(InjectedFault.leaderLoss());
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(calls).containsExactlyInAnyOrder("shop", "wiki");
+  }
+
+  @Test
+  void aFailingControllerWritesNothingAndIsCalledLessAndLessOften() {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    Controller.Registration controller =
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              reconcile(name, tx);
+              if (broken.get()) {
+                throw new IOException("no answer");
+              }
+            });
+    apps.put("shop", "web:1");
+
+    sim.pass(Duration.ofMinutes(5));
+    assertThat(calls).hasSizeBetween(12, 16);
+    assertThat(swarm.services().list()).isEmpty();
+    assertThat(controller.problems().get("shop")).contains("no answer");
+
+    broken.set(false);
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(swarm.services().list()).hasSize(1);
+    assertThat(controller.problems()).isEmpty();
+  }
+
+  @Test
+  void aControllerIsCalledAgainWhenItAsksUntilItIsClosed() {
+    Controller.Registration controller =
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              calls.add(name);
+              tx.callAgainAfter(Duration.ofSeconds(10));
+            });
+    apps.put("shop", "1");
+
+    sim.pass(Duration.ofSeconds(35));
+    controller.close();
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(calls).hasSize(4);
+  }
+
+  @Test
+  void aCallThatOutlastsItsLeadershipWritesNothing() {
+    for (InjectedFault fault :
+        List.of(InjectedFault.leadershipLoss(), InjectedFault.leaderLoss())) {
+      AtomicInteger count = new AtomicInteger();
+      apps.put("shop", "1");
+      Controller.Registration controller =
+          swarm.control(
+              apps,
+              (name, tx) -> {
+                if (count.incrementAndGet() == 1) {
+                  sim.faults().now(fault);
+                  sim.pass(Duration.ofSeconds(20));
+                  tx.put(notes, "late", "1");
+                }
+              });
+
+      sim.pass(Duration.ofMinutes(1));
+      controller.close();
+
+      assertThat(count).as("calls, the second by the next leader").hasValue(2);
+      assertThat(notes.list()).isEmpty();
+    }
+  }
+
+  @Test
+  void aControllerThatHangsIsReportedAndHoldsUpNoOtherRecord() {
+    List<String> reported = new ArrayList<>();
+    List<Controller.Registration> controller = new ArrayList<>();
+    controller.add(
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              if (name.equals("stuck")) {
+                sim.pass(Duration.ofSeconds(40));
+                reported.add(controller.get(0).problems() + " " + notes.list().size());
+              } else {
+                tx.put(notes, name, "done");
+              }
+            }));
+
+    swarm.transact("r1", tx -> List.of("stuck", "web").forEach(name -> tx.put(apps, name, "1")));
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(reported).containsExactly("{stuck=the controller has not returned within 30 s} 1");
+    assertThat(controller.get(0).problems()).isEmpty();
+  }
+
+  @Test
+  @Timeout(120)
+  void onRealThreadsAHangingCallHoldsUpNoOtherRecordAndIsInterruptedAtTheEnd() throws Exception {
+    CountDownLatch hanging = new CountDownLatch(1);
+    CountDownLatch interrupted = new CountDownLatch(1);
+    try (Swarm real = Swarm.builder().network(false).start()) {
+      Records<String> records = real.records("app", TEXT);
+      real.control(
+          records,
+          (name, tx) -> {
+            if (name.equals("stuck")) {
+              try {
+                hanging.countDown();
+                new CountDownLatch(1).await();
+              } finally {
+                interrupted.countDown();
+              }
+            }
+            tx.apply(ConfigSpec.of(name, "done"));
+          });
+      records.put("stuck", "1");
+      hanging.await();
+
+      records.put("shop", "1");
+
+      assertThat(real.await(view -> view.configNamed("shop") != null, Duration.ofMinutes(1)))
+          .isTrue();
+    }
+    interrupted.await();
+  }
+
+  @Test
+  void aControllerCannotWritePastItsTransaction() {
+    swarm.services().create(ServiceSpec.of("web", "web:1"));
+    swarm.networks().create(NetworkSpec.overlay("net"));
+    List<Runnable> writes =
+        List.of(
+            () -> notes.put("a", "1"),
+            () -> swarm.transactAsync("r1", tx -> tx.put(notes, "a", "1")),
+            () -> swarm.services().applyAsync(ServiceSpec.of("new", "web:1")),
+            () -> swarm.services().createAsync(ServiceSpec.of("new", "web:1")),
+            () -> swarm.services().scaleAsync("web", 2),
+            () -> swarm.services().removeAsync("web"),
+            () -> swarm.networks().removeAsync("net"),
+            () -> swarm.stacks().removeAsync("shop"),
+            () -> swarm.secrets().create(SecretSpec.of("key", "1")));
+    List<Throwable> refusals = new ArrayList<>();
+    swarm.control(apps, (name, tx) -> writes.forEach(w -> refusals.add(catchThrowable(w::run))));
+
+    apps.put("shop", "1");
+    sim.pass(SECOND);
+
+    assertThat(refusals)
+        .hasSameSizeAs(writes)
+        .allSatisfy(each -> assertThat(each).hasMessageContaining("only through its transaction"));
+  }
+
+  @Test
+  void aTenantsControllerSeesAndWritesItsScopeAlone() {
+    Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE);
+    Records<String> own = acme.records("app", TEXT);
+    acme.control(own, (name, tx) -> tx.apply(ServiceSpec.of(name, "web:1")));
+
+    apps.put("wiki", "1");
+    own.put("shop", "1");
+    sim.pass(SECOND);
+
+    assertThat(swarm.view().services())
+        .extracting(service -> service.scope() + "/" + service.name())
+        .containsExactly("acme/shop");
+  }
+}

@@ -1,0 +1,175 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.SimulatedPlatform;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clients send transactions to any manager, and repeat them at others, while managers fail in the
+ * middle of them. A controller on each manager keeps services at what the records say.
+ */
+final class TransactionsStory extends Story {
+  private static final List<String> MANAGERS = List.of("m1", "m2", "m3");
+  private static final List<String> ACCOUNTS = List.of("a", "b", "c");
+  private static final List<String> APPS = List.of("shop", "blog", "wiki");
+  private static final int BURSTS = 12;
+  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration TO_RECOVER = Duration.ofMinutes(3);
+  private static final String INVARIANT = "transactions take effect whole, in order and once";
+
+  private int requests;
+
+  /** A plan is played again on a new swarm when it is shrunk. */
+  private @Nullable Run run;
+
+  private TransactionsStory(Plan plan, Chance chance) {
+    super(plan, chance);
+  }
+
+  static Scenario scenario() {
+    return new Scenario(
+        "transactions",
+        "transactions through all managers, repeated by their clients, and a controller",
+        swarm -> swarm,
+        (plan, chance) -> new TransactionsStory(plan, chance).write());
+  }
+
+  private void write() {
+    for (int i = 0; i < BURSTS; i++) {
+      at = at.plus(chance.between(Duration.ZERO, Duration.ofSeconds(12)));
+      for (int n = chance.nextInt(6); n >= 0; n--) {
+        request();
+      }
+      if (chance.withProbability(0.6)) {
+        Duration from = at.plusMillis(chance.nextInt(20));
+        plan.during(from, from.plusMillis(100 + chance.nextInt(20_000)), anyFault());
+      }
+    }
+    plan.at(at.plus(TO_RECOVER), "check the records at rest", c -> on(c).finish());
+  }
+
+  private InjectedFault anyFault() {
+    String manager = any(MANAGERS);
+    return any(
+        List.of(
+            InjectedFault.leaderLoss(),
+            InjectedFault.leadershipLoss(),
+            InjectedFault.kill(manager),
+            InjectedFault.isolation(manager),
+            InjectedFault.muteness(manager),
+            InjectedFault.deafness(manager)));
+  }
+
+  private void request() {
+    int number = ++requests;
+    String id = "r" + number;
+    String app = any(APPS);
+    String from = any(ACCOUNTS);
+    String to = any(ACCOUNTS);
+    switch (chance.nextInt(6)) {
+      case 0, 1 -> send(id, "deploy " + app, platform -> platform.deploy(id, app, number));
+      case 2 -> send(id, "remove " + app, platform -> platform.remove(id, app));
+      default ->
+          send(id, from + " pays " + to, platform -> platform.transfer(id, from, to, number));
+    }
+  }
+
+  private void send(
+      String id, String what, Function<SimulatedPlatform, CompletionStage<Long>> request) {
+    Duration when = at.plusMillis(chance.nextInt(10));
+    for (int n = chance.nextInt(3); n >= 0; n--) {
+      String manager = any(MANAGERS);
+      plan.at(when, id + " at " + manager + ": " + what, c -> on(c).send(manager, id, request));
+      when = when.plusMillis(chance.nextInt(any(List.of(5, 500, 30_000))));
+    }
+  }
+
+  @SuppressWarnings("ReferenceEquality") // this very swarm
+  private Run on(SimulatedCluster cluster) {
+    if (run == null || run.cluster != cluster) {
+      run = new Run(cluster);
+      run.look();
+    }
+    return run;
+  }
+
+  /** The programs beside the managers of one swarm, and what they have told their clients. */
+  private static final class Run {
+    private final SimulatedCluster cluster;
+    private final SimulatedPlatform.@Nullable Factory factory;
+    private final Map<Forwarder, SimulatedPlatform> programs = new LinkedHashMap<>();
+    private final Map<String, Long> confirmed = new HashMap<>();
+    private boolean finished;
+
+    Run(SimulatedCluster cluster) {
+      this.cluster = cluster;
+      this.factory = cluster.options().parts() instanceof SimulatedPlatform.Factory f ? f : null;
+    }
+
+    /** Starts and ends programs with their managers. */
+    void look() {
+      if (finished || factory == null) {
+        return;
+      }
+      Map<Forwarder, SimulatedPlatform> gone = new LinkedHashMap<>(programs);
+      for (String name : MANAGERS) {
+        SimulatedMachine machine = cluster.machine(name);
+        Forwarder forwarder = machine.forwarder;
+        if (forwarder != null && machine.manager != null && gone.remove(forwarder) == null) {
+          programs.put(forwarder, factory.start(cluster.time(), machine.manager, forwarder));
+        }
+      }
+      gone.forEach(
+          (forwarder, program) -> {
+            programs.remove(forwarder);
+            program.close();
+          });
+      check(Set.of(), false);
+      cluster.users().schedule(LOOK, this::look);
+    }
+
+    void send(
+        String manager, String id, Function<SimulatedPlatform, CompletionStage<Long>> request) {
+      SimulatedPlatform program = programs.get(cluster.machine(manager).forwarder);
+      if (program != null) {
+        request.apply(program).whenComplete((revision, failure) -> answered(id, revision, failure));
+      }
+    }
+
+    private void answered(String id, @Nullable Long revision, @Nullable Throwable failure) {
+      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      cluster.note("users: " + id + (cause == null ? " is at " + revision : " failed: " + cause));
+      if (revision != null) {
+        confirmed.put(id, revision);
+      } else if (!(cause instanceof UnavailableException)) {
+        cluster.users().execute(() -> cluster.supervision().missed(INVARIANT, id + ": " + cause));
+      }
+    }
+
+    void finish() {
+      check(confirmed.keySet(), true);
+      finished = true;
+      programs.values().forEach(SimulatedPlatform::close);
+      programs.clear();
+    }
+
+    private void check(Set<String> known, boolean atRest) {
+      List<String> wrong =
+          factory == null ? List.of() : factory.problems(cluster.view(), known, atRest);
+      if (!wrong.isEmpty()) {
+        cluster.supervision().missed(INVARIANT, wrong.toString());
+      }
+    }
+  }
+}

@@ -1,0 +1,111 @@
+package io.swarm4j.store;
+
+import io.swarm4j.model.Id;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of one state, and what they own. Immutable.
+ *
+ * @param totals name of a scope -> what its records take, without those of reserved kinds
+ * @param owned id of a record, which may be gone -> ids of the objects that name it as their owner
+ */
+record RecordTable(
+    PersistentMap<RecordId, StoredRecord> byId,
+    PersistentMap<Kind, PersistentSet<RecordId>> byKind,
+    PersistentMap<String, Total> totals,
+    PersistentMap<RecordId, PersistentSet<Id>> owned) {
+  static final RecordTable EMPTY =
+      new RecordTable(
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty(),
+          PersistentMap.empty());
+
+  record Kind(String scope, String name) {}
+
+  record Total(int count, long bytes) {
+    private static final Total NONE = new Total(0, 0);
+  }
+
+  List<StoredRecord> of(String scope, String kind) {
+    List<StoredRecord> found = new ArrayList<>();
+    for (RecordId id : members(byKind, new Kind(scope, kind))) {
+      found.add(Objects.requireNonNull(byId.get(id)));
+    }
+    return found;
+  }
+
+  Total total(String scope) {
+    return Objects.requireNonNullElse(totals.get(scope), Total.NONE);
+  }
+
+  List<Id> ownedBy(RecordId owner) {
+    List<Id> found = new ArrayList<>();
+    members(owned, owner).forEach(found::add);
+    return found;
+  }
+
+  /** The table after a change of any object. */
+  RecordTable after(Change change) {
+    RecordTable table =
+        change.latest() instanceof StoredRecord record ? with(change, record) : this;
+    RecordId before = owner(change.before());
+    RecordId after = owner(change.after());
+    if (Objects.equals(before, after)) {
+      return table;
+    }
+    var index = before == null ? owned : without(owned, before, change.id());
+    index = after == null ? index : with(index, after, change.id());
+    return new RecordTable(table.byId, table.byKind, table.totals, index);
+  }
+
+  private RecordTable with(Change change, StoredRecord record) {
+    Kind kind = new Kind(record.scope(), record.kind());
+    var sums = record.isReserved() ? totals : counted(change, record.scope());
+    if (change.after() == null) {
+      return new RecordTable(
+          byId.remove(record.id()), without(byKind, kind, record.id()), sums, owned);
+    }
+    var kinds = change.before() == null ? with(byKind, kind, record.id()) : byKind;
+    return new RecordTable(byId.put(record.id(), record), kinds, sums, owned);
+  }
+
+  private PersistentMap<String, Total> counted(Change change, String scope) {
+    int count = total(scope).count;
+    long bytes = total(scope).bytes;
+    if (change.before() instanceof StoredRecord before) {
+      count--;
+      bytes -= before.value().size();
+    }
+    if (change.after() instanceof StoredRecord after) {
+      count++;
+      bytes += after.value().size();
+    }
+    return count == 0 ? totals.remove(scope) : totals.put(scope, new Total(count, bytes));
+  }
+
+  private static @Nullable RecordId owner(@Nullable StoreObject object) {
+    return object == null ? null : object.meta().owner();
+  }
+
+  private static <K, E> PersistentSet<E> members(PersistentMap<K, PersistentSet<E>> index, K key) {
+    return Objects.requireNonNullElse(index.get(key), PersistentSet.empty());
+  }
+
+  private static <K, E> PersistentMap<K, PersistentSet<E>> with(
+      PersistentMap<K, PersistentSet<E>> index, K key, E member) {
+    return index.put(key, members(index, key).add(member));
+  }
+
+  private static <K, E> PersistentMap<K, PersistentSet<E>> without(
+      PersistentMap<K, PersistentSet<E>> index, K key, E member) {
+    PersistentSet<E> rest = members(index, key).remove(member);
+    return rest.isEmpty() ? index.remove(key) : index.put(key, rest);
+  }
+}
