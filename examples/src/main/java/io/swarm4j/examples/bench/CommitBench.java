@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * Committed updates of objects by three managers in this JVM beside the puts of three etcd
  * processes, all on one disk, in turns: windows of 1, 64 and 1,024 writes under way, of 256 bytes
- * and 4 KiB.
+ * and 4 KiB. Then the same for transactions with one record, through the public API.
  */
 final class CommitBench {
   private static final int[] WINDOWS = {1, 64, 1024};
@@ -35,6 +35,12 @@ final class CommitBench {
           all.add(compare(swarm, etcd, window, size, samples, seconds));
         }
       }
+      try (CommitTarget transactions = new TransactionTarget()) {
+        CommitLoad.run(transactions, 64, 256, 2 * warmUp);
+        for (int window : WINDOWS) {
+          all.add(compare(transactions, etcd, window, 256, samples, seconds));
+        }
+      }
       return all;
     }
   }
@@ -55,17 +61,19 @@ final class CommitBench {
               : ours.perSecond() / theirs.perSecond();
     }
     boolean latency = window == 1;
+    boolean transactions = swarm instanceof TransactionTarget;
     return new Measurement(
         String.format(
             Locale.ROOT,
-            "commit: %s, window %d, %d B",
+            "%s: %s, window %d, %d B",
+            transactions ? "transact" : "commit",
             latency ? "median latency" : "updates/s",
             window,
             size),
         "of etcd's",
         ratios,
         !latency,
-        latency ? 1.5 : window == 1024 ? 3 : 1,
+        latency ? 1.5 : transactions ? 2 : window == 1024 ? 3 : 1,
         "etcd " + text(median(peers), latency) + ", Swarm4J " + text(median(all), latency));
   }
 
