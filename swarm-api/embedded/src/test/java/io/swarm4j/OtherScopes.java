@@ -54,6 +54,7 @@ final class OtherScopes {
     for (Swarm scope : scopes) {
       scope.stacks().deployText(STACK, ComposeOptions.of(MARK));
       scope.secrets().create(SecretSpec.of(MARK, MARK));
+      scope.records("thing", Records.Codec.TEXT).put(MARK, MARK);
       scope.configs().create(ConfigSpec.of(MARK, MARK));
       scope.services().create(ServiceSpec.of("web", MARK).withSecret(MARK));
       scope

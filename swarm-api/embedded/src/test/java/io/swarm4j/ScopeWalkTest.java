@@ -51,7 +51,7 @@ class ScopeWalkTest {
     decide(Decision.CLOSED, Swarm.class, "audit auditReport counts doctor faults finishUpgrade");
     decide(Decision.CLOSED, Swarm.class, "nodes rebalance scopes update");
     decide(Decision.PART, Swarm.class, "configs history jobs knownHistory networks secrets");
-    decide(Decision.PART, Swarm.class, "services stacks tasks volumes");
+    decide(Decision.PART, Swarm.class, "records services stacks tasks volumes");
     decide(Decision.PART, Services.class, "asGiven");
     confined(Swarm.class, "as await close imageResolver knownView name nameServers nodeAddresses");
     confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
@@ -64,6 +64,8 @@ class ScopeWalkTest {
     confined(Networks.class, "addPool create get holders list remove usage");
     confined(Secrets.class, "addVersion create get list remove rotate updateLabels users");
     confined(Configs.class, "addVersion create get list remove rotate updateLabels users");
+    confined(Swarm.class, "control transact");
+    confined(Records.class, "find get kind list put remove watch");
     confined(SwarmVolumes.class, "explain get list release");
     confined(History.class, "at between during firstRevision firstTime of ofNode ofService ofTask");
   }

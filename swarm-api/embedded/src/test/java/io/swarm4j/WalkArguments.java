@@ -107,12 +107,16 @@ final class WalkArguments {
       return others.tenant().tasks().get("web.1");
     } else if (type == Id.class) {
       return others.tenant().services().get("web").id();
+    } else if (type == Records.class) {
+      return others.tenant().records("thing", Records.Codec.TEXT);
     } else if (type == int.class) {
       return 1;
     } else if (type == boolean.class) {
       return false;
     }
     return Stream.of(
+            "a value",
+            Records.Codec.TEXT,
             NetworkSpec.overlay(name),
             SecretSpec.of(name, "mine"),
             ConfigSpec.of(name, "mine"),

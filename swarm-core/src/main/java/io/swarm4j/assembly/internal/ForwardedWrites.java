@@ -70,7 +70,8 @@ final class ForwardedWrites implements Reconciler {
   }
 
   private boolean applyRequest(Transaction tx, Write request) {
-    if (!scopesAreOpen(tx, request) || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
+    if (!scopesAreOpen(tx, request)
+        || !(specified.noneSince(request, tx) || isReadmitted(tx, request))) {
       return false;
     }
     request.changes().puts().forEach(tx::put);
@@ -78,7 +79,10 @@ final class ForwardedWrites implements Reconciler {
     return true;
   }
 
-  /** Its receipt is among its writes, so it cannot be applied twice; its scopes are among its premises. */
+  /**
+   * Its receipt is among its writes, so it cannot be applied twice; its scopes are among its
+   * premises.
+   */
   private boolean applyTransaction(StoreTransaction tx, Write request, List<Premise> premises) {
     if (!Premise.hold(premises, tx)) {
       return false;

@@ -54,7 +54,8 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
   @Override
   public <T> SortedMap<String, T> list(Records<T> records) {
     RecordsApi<T> own = RecordsApi.of(host, records);
-    State state = readable(own, new Premise.Key(Premise.Type.LIST, own.host().scope(), own.kind(), ""));
+    State state =
+        readable(own, new Premise.Key(Premise.Type.LIST, own.host().scope(), own.kind(), ""));
     SortedMap<String, T> all = new TreeMap<>();
     own.stored(state).forEach(record -> all.put(record.name(), own.decode(record)));
     return Collections.unmodifiableSortedMap(all);
@@ -208,7 +209,8 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
   @Override
   public Written applyScope(String name, ScopeQuota quota) {
     host.requireOperator("other scopes");
-    Premise.Key key = new Premise.Key(Premise.Type.SCOPE, "", "", Objects.requireNonNull(name, "name"));
+    Premise.Key key =
+        new Premise.Key(Premise.Type.SCOPE, "", "", Objects.requireNonNull(name, "name"));
     draft.content().add(ScopeQuota.class, Objects.requireNonNull(quota, "quota"));
     draft.write(key, 0, (tx, ids, pins) -> ScopesApi.apply(tx, name, quota, ids.scope()));
     return written(key);
