@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param overlayKeys what encrypts overlays, the newest last; empty while none asks for it
  * @param featureLevel what all its nodes understand: see {@link FeatureLevel}
  * @param rebalancing how its last rebalancing went; null if there was none
+ * @param clientAuthority who vouches for clients of the Engine API; null until one gets a
+ *     certificate
  */
 public record Cluster(
     ClusterId id,
@@ -27,7 +29,8 @@ public record Cluster(
     @Nullable Instant longerBeatsUntil,
     List<OverlayKey> overlayKeys,
     int featureLevel,
-    @Nullable Rebalancing rebalancing)
+    @Nullable Rebalancing rebalancing,
+    @SinceLevel(3) @Nullable ClientAuthority clientAuthority)
     implements StoreObject {
 
   public Cluster {
@@ -78,6 +81,30 @@ public record Cluster(
     this(id, meta, spec, authority, unlockKey, longerBeatsUntil, overlayKeys, featureLevel, null);
   }
 
+  /** A swarm that has issued no certificate to a client. */
+  public Cluster(
+      ClusterId id,
+      Meta meta,
+      ClusterSpec spec,
+      @Nullable Authority authority,
+      @Nullable Payload unlockKey,
+      @Nullable Instant longerBeatsUntil,
+      List<OverlayKey> overlayKeys,
+      int featureLevel,
+      @Nullable Rebalancing rebalancing) {
+    this(
+        id,
+        meta,
+        spec,
+        authority,
+        unlockKey,
+        longerBeatsUntil,
+        overlayKeys,
+        featureLevel,
+        rebalancing,
+        null);
+  }
+
   @Override
   public Cluster withMeta(Meta newMeta) {
     return new Cluster(
@@ -89,7 +116,8 @@ public record Cluster(
         longerBeatsUntil,
         overlayKeys,
         featureLevel,
-        rebalancing);
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same with other settings. */
@@ -103,7 +131,8 @@ public record Cluster(
         longerBeatsUntil,
         overlayKeys,
         featureLevel,
-        rebalancing);
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same with another authority, or another state of it. */
@@ -117,7 +146,8 @@ public record Cluster(
         longerBeatsUntil,
         overlayKeys,
         featureLevel,
-        rebalancing);
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same with another unlock key, or none. */
@@ -131,25 +161,53 @@ public record Cluster(
         longerBeatsUntil,
         overlayKeys,
         featureLevel,
-        rebalancing);
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same whose nodes may go by a longer heartbeat period for a while. */
   public Cluster withLongerBeatsUntil(Instant end) {
     return new Cluster(
-        id, meta, spec, authority, unlockKey, end, overlayKeys, featureLevel, rebalancing);
+        id,
+        meta,
+        spec,
+        authority,
+        unlockKey,
+        end,
+        overlayKeys,
+        featureLevel,
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same with other keys for overlays. */
   public Cluster withOverlayKeys(List<OverlayKey> newKeys) {
     return new Cluster(
-        id, meta, spec, authority, unlockKey, longerBeatsUntil, newKeys, featureLevel, rebalancing);
+        id,
+        meta,
+        spec,
+        authority,
+        unlockKey,
+        longerBeatsUntil,
+        newKeys,
+        featureLevel,
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same at another feature level. */
   public Cluster withFeatureLevel(int newLevel) {
     return new Cluster(
-        id, meta, spec, authority, unlockKey, longerBeatsUntil, overlayKeys, newLevel, rebalancing);
+        id,
+        meta,
+        spec,
+        authority,
+        unlockKey,
+        longerBeatsUntil,
+        overlayKeys,
+        newLevel,
+        rebalancing,
+        clientAuthority);
   }
 
   /** The same with another state of its rebalancing. */
@@ -163,6 +221,22 @@ public record Cluster(
         longerBeatsUntil,
         overlayKeys,
         featureLevel,
-        newRebalancing);
+        newRebalancing,
+        clientAuthority);
+  }
+
+  /** The same with another authority for clients, or another state of it. */
+  public Cluster withClientAuthority(ClientAuthority newAuthority) {
+    return new Cluster(
+        id,
+        meta,
+        spec,
+        authority,
+        unlockKey,
+        longerBeatsUntil,
+        overlayKeys,
+        featureLevel,
+        rebalancing,
+        newAuthority);
   }
 }

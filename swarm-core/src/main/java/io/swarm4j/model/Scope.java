@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param quota what it may have at most
  * @param generation revision on which it was created; its history begins there
  * @param removed when it was removed; it keeps its name until everything that it had is gone
+ * @param certificates those with which clients of the Engine API act in it
  */
 @SinceLevel(3)
 public record Scope(
@@ -22,7 +24,8 @@ public record Scope(
     String name,
     ScopeQuota quota,
     long generation,
-    @Nullable Instant removed)
+    @Nullable Instant removed,
+    List<ClientCertificate> certificates)
     implements StoreObject {
 
   /** The name of the default scope, which always exists and is not stored. */
@@ -33,6 +36,7 @@ public record Scope(
   public Scope {
     meta = Copies.or(meta, Meta.NEW);
     quota = Copies.or(quota, ScopeQuota.NONE);
+    certificates = Copies.list(certificates);
     Check.of("Scope")
         .that(
             name != null && NAME.matcher(name).matches(),
@@ -42,6 +46,17 @@ public record Scope(
         .orThrow();
   }
 
+  /** A scope without certificates. */
+  public Scope(
+      ScopeId id,
+      Meta meta,
+      String name,
+      ScopeQuota quota,
+      long generation,
+      @Nullable Instant removed) {
+    this(id, meta, name, quota, generation, removed, List.of());
+  }
+
   /** Whether it was removed and only waits for its last objects to go. */
   public boolean isRemoved() {
     return removed != null;
@@ -49,16 +64,21 @@ public record Scope(
 
   @Override
   public Scope withMeta(Meta newMeta) {
-    return new Scope(id, newMeta, name, quota, generation, removed);
+    return new Scope(id, newMeta, name, quota, generation, removed, certificates);
   }
 
   /** The same with another quota. */
   public Scope withQuota(ScopeQuota newQuota) {
-    return new Scope(id, meta, name, newQuota, generation, removed);
+    return new Scope(id, meta, name, newQuota, generation, removed, certificates);
   }
 
   /** The same, removed at a time. */
   public Scope withRemoved(Instant at) {
-    return new Scope(id, meta, name, quota, generation, at);
+    return new Scope(id, meta, name, quota, generation, at, certificates);
+  }
+
+  /** The same with other certificates. */
+  public Scope withCertificates(List<ClientCertificate> newCertificates) {
+    return new Scope(id, meta, name, quota, generation, removed, newCertificates);
   }
 }

@@ -1,5 +1,7 @@
 package io.swarm4j.engine;
 
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
 import io.swarm4j.Swarm;
 import io.swarm4j.dashboard.Dashboard;
 import io.swarm4j.docker.EngineAddress;
@@ -13,23 +15,33 @@ import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.OriginGuard;
 import io.swarm4j.engine.internal.PerSwarm;
+import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.Product;
 import io.swarm4j.engine.internal.UnfitLibrary;
+import io.swarm4j.engine.internal.callers.Authenticator;
+import io.swarm4j.engine.internal.callers.Callers;
+import io.swarm4j.engine.internal.callers.Credential;
+import io.swarm4j.engine.internal.callers.IssuedTls;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.MonitorRoutes;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
+ * <p>A client is an operator, who may do everything, unless its certificate or token makes it a
+ * {@link Caller} with a scope and a role. No such caller reaches the node's container engine.
+ *
  * <p>Versions 1.24 to 1.56 are served, and a web page under {@code /dashboard/}. Thread-safe.
  */
 public final class EngineApi implements AutoCloseable {
@@ -49,14 +64,23 @@ public final class EngineApi implements AutoCloseable {
   private final PerSwarm<Dashboard> dashboard;
   private final @Nullable LocalEngine engine;
   private final Endpoint endpoint;
+  private final Endpoint withoutEngine;
+  private final Authenticator authenticator;
+  private final Callers callers;
   private final OriginGuard originGuard;
   private final MonitorRoutes monitor;
 
   private EngineApi(Builder builder) {
     String name = "engine-" + builder.seat.hostname();
     Time time = builder.seat.time();
+    List<Listen> listens = builder.listens.stream().map(Supplier::get).toList();
     engine = builder.engine == null ? null : new LocalEngine(name, time, builder.engine);
-    endpoint = new Endpoint(builder.seat, builder.strict, engine);
+    endpoint = new Endpoint(builder.seat, builder.strict, engine, false);
+    withoutEngine = new Endpoint(builder.seat, builder.strict, null, true);
+    authenticator = new Authenticator(builder.tokens, builder.certificates);
+    callers =
+        new Callers(
+            name, endpoint.access(), authenticator, request -> forOperator(request, withoutEngine));
     dashboard = new PerSwarm<>(builder.seat, Dashboard::new);
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
     originGuard = new OriginGuard(Set.copyOf(builder.names));
@@ -66,10 +90,10 @@ public final class EngineApi implements AutoCloseable {
           HttpServer.start(
               name,
               time,
-              builder.listens,
+              listens,
               builder.limits,
               this::answer,
-              endpoint.outlet(originGuard));
+              authenticator.guard(endpoint.outlet(originGuard)));
     } catch (RuntimeException | LinkageError failed) {
       closeSources();
       throw failed;
@@ -87,27 +111,31 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private CompletionStage<Response> answer(Request request) {
-    CompletionStage<Response> answer;
-    try {
-      originGuard.check(request);
-      Response watched = monitor.answer(request);
-      if (watched != null) {
-        return CompletableFuture.completedFuture(watched);
-      } else if (request.segments().isEmpty() && request.method().equals("GET")) {
-        return CompletableFuture.completedFuture(withHeaders(Dashboard.fromRoot()));
-      }
-      boolean isPage =
-          !request.segments().isEmpty() && request.segments().get(0).equals("dashboard");
-      answer =
-          isPage
-              ? dashboard.get().answerAsync(request.withoutFirstSegment())
-              : endpoint.answer(request);
-    } catch (SwarmException refused) {
-      answer = CompletableFuture.failedFuture(refused);
-    } catch (RuntimeException fault) {
-      answer = CompletableFuture.failedFuture(fault);
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(this::admit)
+        .exceptionally(Errors::response)
+        .thenApply(this::withHeaders);
+  }
+
+  private CompletionStage<Response> admit(Request request) {
+    originGuard.check(request);
+    Credential credential = authenticator.credential(request);
+    return credential == null
+        ? forOperator(request, endpoint)
+        : callers.answer(request, credential);
+  }
+
+  private CompletionStage<Response> forOperator(Request request, Endpoint routes) {
+    Response watched = monitor.answer(request);
+    if (watched != null) {
+      return CompletableFuture.completedFuture(watched);
+    } else if (request.segments().isEmpty() && request.method().equals("GET")) {
+      return CompletableFuture.completedFuture(Dashboard.fromRoot());
     }
-    return answer.exceptionally(Errors::response).thenApply(this::withHeaders);
+    boolean isPage = !request.segments().isEmpty() && request.segments().get(0).equals("dashboard");
+    return isPage
+        ? dashboard.get().answerAsync(request.withoutFirstSegment())
+        : routes.answer(request, Permission.OPERATOR);
   }
 
   /**
@@ -122,7 +150,7 @@ public final class EngineApi implements AutoCloseable {
 
   private Response withHeaders(Response response) {
     return response
-        .withHeader("Api-Version", endpoint.newestHeard().toString())
+        .withHeader("Api-Version", endpoint.access().newestHeard().toString())
         .withHeader("Docker-Experimental", "false")
         .withHeader("Ostype", "linux")
         .withHeader("Server", Product.NAME + "/" + Product.VERSION + " (linux)");
@@ -149,6 +177,8 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private void closeSources() {
+    callers.close();
+    withoutEngine.close();
     dashboard.close();
     endpoint.close();
     if (engine != null) {
@@ -159,20 +189,31 @@ public final class EngineApi implements AutoCloseable {
   /** Says where an API listens and whom it serves. Not thread-safe. */
   public static final class Builder {
     private final NodeSeat seat;
-    private final List<Listen> listens = new ArrayList<>();
+    private final List<Supplier<Listen>> listens = new ArrayList<>();
     private final Set<String> names = new HashSet<>();
     private boolean strict;
     private @Nullable EngineAddress engine;
     private @Nullable Supplier<String> metrics;
+    private @Nullable Function<String, Optional<Caller>> tokens;
+    private @Nullable Function<X509Certificate, Optional<Caller>> certificates;
     private HttpLimits limits = HttpLimits.DEFAULT;
 
     private Builder(NodeSeat seat) {
+      Swarm swarm = seat.swarm();
+      String scope = swarm == null ? "" : swarm.scope();
+      Check.of("EngineApi")
+          .that(
+              scope.isEmpty(),
+              "swarm",
+              "scope " + scope,
+              "the whole swarm; tokens and certificates lead callers to their scopes")
+          .orThrow();
       this.seat = seat;
     }
 
     /** Listens on a unix socket, which only the user of this process may open. */
     public Builder unixSocket(Path path) {
-      listens.add(new Listen.Unix(path));
+      listens.add(() -> new Listen.Unix(path));
       return this;
     }
 
@@ -182,16 +223,60 @@ public final class EngineApi implements AutoCloseable {
      * @throws SwarmException if the files can not be used
      */
     public Builder tls(InetSocketAddress address, TlsOptions tls) {
-      listens.add(new Listen.Tcp(address, tls.context()));
+      SslContext required = tls.context();
+      listens.add(
+          () ->
+              new Listen.Tcp(
+                  address, tokens == null ? required : tls.context(ClientAuth.OPTIONAL)));
+      return this;
+    }
+
+    /**
+     * Listens on a TCP address with TLS, for clients with a certificate from {@link
+     * ClientCertificates}. Its own certificate names the machine's addresses and each {@link
+     * #hostName}. It serves while the node is a manager.
+     */
+    public Builder tls(InetSocketAddress address) {
+      listens.add(
+          () ->
+              new Listen.Tcp(
+                  address,
+                  IssuedTls.context(
+                      seat, names, tokens == null ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL)));
+      return this;
+    }
+
+    /**
+     * Accepts the header {@code Authorization: Bearer TOKEN}. From then on a request over TCP needs
+     * a token or a client certificate; if it has both, the token counts.
+     *
+     * @param check says whom a token stands for; empty refuses it. Called on many threads, for each
+     *     request and every second for a token with open streams, which end if the answer changes.
+     *     It may block; if it throws or takes 10 s, the request is refused.
+     */
+    public Builder tokens(Function<String, Optional<Caller>> check) {
+      tokens = Objects.requireNonNull(check, "check");
+      return this;
+    }
+
+    /**
+     * Gives scopes and roles to the certificates of {@link TlsOptions#clientAuthority}, whose
+     * holders are otherwise operators. From then on a request over TCP needs a client certificate
+     * or a token.
+     *
+     * @param check as for {@link #tokens}, with a certificate that the handshake has verified
+     */
+    public Builder certificates(Function<X509Certificate, Optional<Caller>> check) {
+      certificates = Objects.requireNonNull(check, "check");
       return this;
     }
 
     /**
      * Listens on a TCP address in plain text: <b>any client that reaches it controls the swarm</b>,
-     * as far as secrets go, too. Meant for loopback addresses of machines with one user.
+     * as far as secrets go, too, unless {@link #tokens} are required. Meant for loopback addresses.
      */
     public Builder openTcp(InetSocketAddress address) {
-      listens.add(new Listen.Tcp(address, null));
+      listens.add(() -> new Listen.Tcp(address, null));
       return this;
     }
 

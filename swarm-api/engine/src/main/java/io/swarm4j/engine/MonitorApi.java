@@ -13,6 +13,7 @@ import io.swarm4j.engine.internal.OriginGuard;
 import io.swarm4j.engine.internal.PerSwarm;
 import io.swarm4j.engine.internal.routes.MonitorRoutes;
 import io.swarm4j.model.Check;
+import io.swarm4j.node.internal.pki.ApiAuthority;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Set;
@@ -89,6 +90,10 @@ public final class MonitorApi implements AutoCloseable {
     try {
       if (originGuard != null) {
         originGuard.check(request);
+      }
+      if (request.certificate() != null && ApiAuthority.isIssuerOf(request.certificate())) {
+        throw new ApiException(
+            403, "certificates that the swarm issues hold for its Engine API only");
       }
       Response answer = routes.answer(request);
       if (answer != null) {

@@ -32,6 +32,11 @@ import org.slf4j.LoggerFactory;
 public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthority) {
 
   SslContext context() {
+    return context(ClientAuth.REQUIRE);
+  }
+
+  /** Reads the files; {@code clients} holds if there is an authority for them. */
+  SslContext context(ClientAuth clients) {
     List<X509Certificate> chain = read(certificate, Certificates::parse);
     PrivateKey own = read(key, PrivateKeys::parse);
     if (!PrivateKeys.arePair(own, chain.get(0).getPublicKey())) {
@@ -48,9 +53,7 @@ public record TlsOptions(Path certificate, Path key, @Nullable Path clientAuthor
       SslContextBuilder builder =
           SslContextBuilder.forServer(own, chain).protocols("TLSv1.3", "TLSv1.2");
       if (clientAuthority != null) {
-        builder
-            .trustManager(read(clientAuthority, Certificates::parse))
-            .clientAuth(ClientAuth.REQUIRE);
+        builder.trustManager(read(clientAuthority, Certificates::parse)).clientAuth(clients);
       }
       return builder.build();
     } catch (SSLException | IllegalArgumentException unusable) {

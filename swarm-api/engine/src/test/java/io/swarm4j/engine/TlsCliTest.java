@@ -8,6 +8,8 @@ import io.swarm4j.HistoryEntry;
 import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.ScopeRole;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerCli.Said;
@@ -21,9 +23,13 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -58,7 +64,7 @@ class TlsCliTest {
     issue("stranger", "other-ca", "-ext", "eku=clientAuth");
     fixture = new ApiFixture();
     TlsOptions tls = new TlsOptions(pem("server"), pem("server.key"), pem("ca"));
-    api = EngineApi.of(fixture.swarm, "m1").tls(new InetSocketAddress("127.0.0.1", 0), tls).start();
+    api = EngineApi.of(fixture.swarm, "m1").tls(TenantFixture.ANY_PORT, tls).start();
   }
 
   @AfterAll
@@ -182,7 +188,7 @@ class TlsCliTest {
   @Test
   void metricsAreForClientsWithACertificateOfTheRightAuthority() throws Exception {
     TlsOptions tls = new TlsOptions(pem("server"), pem("server.key"), pem("ca"));
-    InetSocketAddress address = new InetSocketAddress("127.0.0.1", 0);
+    InetSocketAddress address = TenantFixture.ANY_PORT;
     NodeSeat seat = NodeSeat.embedded(fixture.swarm, "m1");
     try (MonitorApi monitor = MonitorApi.start(seat, address, tls, () -> "swarm_leader 1.0\n")) {
       assertThat(metrics(monitor, "client"))
@@ -205,6 +211,73 @@ class TlsCliTest {
         .filteredOn(entry -> entry.text().equals("is paused"))
         .extracting(HistoryEntry::actor)
         .containsExactly("client");
+  }
+
+  @Test
+  void theProgramCanGiveItsOwnCertificatesAScopeAndARole() throws Exception {
+    fixture.swarm.scopes().create("acme", ScopeQuota.NONE);
+    Map<String, Caller> known = new ConcurrentHashMap<>();
+    try (EngineApi mapped =
+        EngineApi.of(fixture.swarm, "m1")
+            .tls(
+                TenantFixture.ANY_PORT,
+                new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
+            .certificates(
+                shown -> Optional.ofNullable(known.get(shown.getSubjectX500Principal().getName())))
+            .start()) {
+      assertThat(ask(address(mapped), "127.0.0.1", "client", "GET /info", ""))
+          .startsWith("HTTP/1.1 401");
+
+      known.put("CN=client", new Caller("ann", "acme", ScopeRole.READ));
+
+      assertThat(ask(address(mapped), "127.0.0.1", "client", "GET /info", ""))
+          .contains("\"Name\":\"acme\"");
+      assertThat(ask(address(mapped), "127.0.0.1", "client", "GET /swarm", ""))
+          .startsWith("HTTP/1.1 403");
+    }
+  }
+
+  @Test
+  void whereTokensAreAcceptedAClientNeedsNoCertificateAndOneWithACertificateNoToken()
+      throws Exception {
+    try (EngineApi both =
+        EngineApi.of(fixture.swarm, "m1")
+            .tls(
+                TenantFixture.ANY_PORT,
+                new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
+            .tokens(token -> Optional.empty())
+            .start()) {
+      assertThat(ask(address(both), "127.0.0.1", "client", "GET /swarm", ""))
+          .startsWith("HTTP/1.1 200");
+      // A client does not show a certificate that the server has not asked for.
+      assertThat(ask(address(both), "127.0.0.1", "stranger", "GET /swarm", ""))
+          .contains("401", "needs a token");
+    }
+  }
+
+  @Test
+  void anIssuedCertificateKeepsItsLimitsWhereItsAuthorityIsTrustedByAFile() throws Exception {
+    ClientCertificates.Issued issued =
+        ClientCertificates.of(fixture.swarm)
+            .issue(new Caller("ci", "", ScopeRole.READ), Duration.ofDays(1));
+    Files.writeString(pem("issuer"), issued.authority());
+    Files.writeString(pem("issued"), issued.certificate());
+    Files.writeString(pem("issued.key"), issued.key());
+    TlsOptions tls = new TlsOptions(pem("server"), pem("server.key"), pem("issuer"));
+    InetSocketAddress any = TenantFixture.ANY_PORT;
+    NodeSeat seat = NodeSeat.embedded(fixture.swarm, "m1");
+    try (EngineApi trusting = EngineApi.of(seat).tls(any, tls).start();
+        MonitorApi monitor = MonitorApi.start(seat, any, tls, () -> "")) {
+      assertThat(ask(address(trusting), "127.0.0.1", "issued", "GET /services", ""))
+          .startsWith("HTTP/1.1 200");
+      assertThat(ask(address(trusting), "127.0.0.1", "issued", "GET /swarm", ""))
+          .startsWith("HTTP/1.1 403");
+      assertThat(metrics(monitor, "issued")).startsWith("HTTP/1.1 403");
+    }
+  }
+
+  private static InetSocketAddress address(EngineApi served) {
+    return new InetSocketAddress(TenantFixture.ANY_PORT.getAddress(), URI.create(served.hosts().get(0)).getPort());
   }
 
   private static String hostname(String host, Path certificates) throws Exception {

@@ -4,13 +4,13 @@ import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import jdk.net.ExtendedSocketOptions;
+import org.jspecify.annotations.Nullable;
 
 /** Who sits at the other end of a connection. */
 final class Client {
@@ -22,8 +22,8 @@ final class Client {
    * The name in its certificate; without one, its user on this machine or, over TCP, its address.
    */
   static String name(Channel channel) {
-    SslHandler tls = channel.pipeline().get(SslHandler.class);
-    String name = tls == null ? "" : certified(tls);
+    X509Certificate certificate = certificate(channel);
+    String name = certificate == null ? "" : certified(certificate);
     if (name.isEmpty() && channel instanceof UnixChannel unix) {
       name = user(unix);
     } else if (name.isEmpty() && channel.remoteAddress() instanceof InetSocketAddress address) {
@@ -33,17 +33,28 @@ final class Client {
     return plain.length() > LONGEST ? plain.substring(0, LONGEST) : plain;
   }
 
-  private static String certified(SslHandler tls) {
+  /** The certificate that it has shown; null if none. */
+  static @Nullable X509Certificate certificate(Channel channel) {
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
     try {
-      Certificate[] chain = tls.engine().getSession().getPeerCertificates();
-      String subject = ((X509Certificate) chain[0]).getSubjectX500Principal().getName();
+      return tls == null
+          ? null
+          : (X509Certificate) tls.engine().getSession().getPeerCertificates()[0];
+    } catch (SSLPeerUnverifiedException none) {
+      return null;
+    }
+  }
+
+  private static String certified(X509Certificate certificate) {
+    try {
+      String subject = certificate.getSubjectX500Principal().getName();
       for (Rdn part : new LdapName(subject).getRdns()) {
         if (part.getType().equalsIgnoreCase("CN")) {
           return part.getValue().toString();
         }
       }
       return subject;
-    } catch (SSLPeerUnverifiedException | InvalidNameException unknown) {
+    } catch (InvalidNameException unknown) {
       return "";
     }
   }

@@ -1,6 +1,7 @@
 package io.swarm4j.engine.http;
 
 import io.netty.handler.codec.http.QueryStringEncoder;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param query its parameters
  * @param headers first value of each header, by lower-case name
  * @param body its content; must not be modified
+ * @param local whether it came over a unix socket
+ * @param certificate the one that its client has shown in the TLS handshake; null if none
  */
 @SuppressWarnings("ArrayRecordComponent") // handed over once, and up to megabytes
 public record Request(
@@ -24,7 +27,20 @@ public record Request(
     boolean isFolder,
     Query query,
     Map<String, String> headers,
-    byte[] body) {
+    byte[] body,
+    boolean local,
+    @Nullable X509Certificate certificate) {
+
+  /** A request over TCP from a client without a certificate. */
+  public Request(
+      String method,
+      List<String> segments,
+      boolean isFolder,
+      Query query,
+      Map<String, String> headers,
+      byte[] body) {
+    this(method, segments, isFolder, query, headers, body, false, null);
+  }
 
   /** The value of a header, null if it is absent. */
   public @Nullable String header(String name) {
@@ -34,14 +50,22 @@ public record Request(
   /** The same request under a path without its first part. */
   public Request withoutFirstSegment() {
     return new Request(
-        method, segments.subList(1, segments.size()), isFolder, query, headers, body);
+        method,
+        segments.subList(1, segments.size()),
+        isFolder,
+        query,
+        headers,
+        body,
+        local,
+        certificate);
   }
 
   /** The same request with another value of a parameter; null leaves the parameter out. */
   public Request withParameter(String name, @Nullable String value) {
     Map<String, List<String>> values = new TreeMap<>(query.values());
     values.compute(name, (key, old) -> value == null ? null : List.of(value));
-    return new Request(method, segments, isFolder, new Query(values), headers, body);
+    return new Request(
+        method, segments, isFolder, new Query(values), headers, body, local, certificate);
   }
 
   /** Path and query in the form in which a request carries them. */

@@ -20,12 +20,14 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.swarm4j.store.Actor;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   private @Nullable ScheduledFuture<?> deadline;
   private @Nullable ResponseWriter answering;
   private @Nullable String client;
+  private @Nullable X509Certificate certificate;
   private boolean outOfTurn;
   private long held;
 
@@ -112,6 +115,10 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
   }
 
   private void begin(ChannelHandlerContext context, HttpRequest request) {
+    if (client == null) {
+      client = Client.name(context.channel());
+      certificate = Client.certificate(context.channel());
+    }
     Peer elsewhere = peer(request);
     if (elsewhere != null) {
       stopClock();
@@ -193,8 +200,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     content.readBytes(bytes);
     ResponseWriter writer = new ResponseWriter(context, request, () -> next(context));
     answering = writer;
-    String name = client == null ? Client.name(context.channel()) : client;
-    client = name;
+    String name = Objects.requireNonNull(client);
     worker.execute(() -> serve(name, request, bytes, writer));
   }
 
@@ -234,7 +240,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
         decoder.rawPath().endsWith("/"),
         Query.of(decoder),
         headers,
-        bytes);
+        bytes,
+        local,
+        certificate);
   }
 
   private void next(ChannelHandlerContext context) {

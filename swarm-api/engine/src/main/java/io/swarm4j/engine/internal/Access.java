@@ -2,28 +2,71 @@ package io.swarm4j.engine.internal;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.internal.callers.ScopeSeat;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Scope;
+import io.swarm4j.store.Actor;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives routes the swarm of their node, or refuses with Docker's error if it is no manager or no
- * member.
+ * member. That swarm is confined to one scope: a tenant's, or else the default scope.
  *
  * @param seat the node that is asked
  * @param strict whether a node that is not a manager refuses, as Docker does, what it could have a
  *     manager do
  * @param engine the node's container engine, which answers what is not the swarm's; null if there
  *     is none
- * @param containers finds the containers of tasks by their ids
+ * @param containers finds the containers of tasks by their ids; null where they are few enough to
+ *     be searched
+ * @param namesCallers whether each request comes from a caller with a name
  */
 public record Access(
     NodeSeat seat,
     boolean strict,
     @Nullable LocalEngine engine,
-    PerSwarm<ContainerIndex> containers) {
+    @Nullable PerSwarm<ContainerIndex> containers,
+    boolean namesCallers) {
+
+  /** The host that reaches all scopes, behind any API of the operator. */
+  public static Host host(Swarm operator) {
+    return ((ScopesApi) operator.scopes()).host();
+  }
+
+  /** Whether it serves callers to whom the nodes are closed. */
+  public boolean isTenant() {
+    return seat instanceof ScopeSeat;
+  }
+
+  /** On whose behalf the present request reaches into a task. */
+  public String actor() {
+    return namesCallers ? Actor.current() : "engine api";
+  }
+
+  /** The swarm; null where {@link #member} would refuse. */
+  public @Nullable Swarm joined() {
+    Swarm swarm = seat.swarm();
+    return swarm == null ? null : confined(swarm);
+  }
+
+  /** An operator's commands go by names and labels, and must not take what tenants have. */
+  private static Swarm confined(Swarm swarm) {
+    return swarm.scope().isEmpty() ? swarm.scopes().open(Scope.DEFAULT) : swarm;
+  }
+
+  /** The networks of its scope that the node knows by itself. */
+  public List<Network> networks() {
+    return isTenant()
+        ? seat.networks()
+        : seat.networks().stream().filter(network -> network.scope().isEmpty()).toList();
+  }
 
   /** The swarm, for what managers do. */
   public Swarm swarm() {
@@ -47,7 +90,7 @@ public record Access(
   /** The same for a node. */
   static Swarm local(NodeSeat seat) {
     Swarm local = seat.standing() == NodeSeat.Standing.ACTIVE ? seat.local() : null;
-    return local == null ? member(seat) : local;
+    return local == null ? member(seat) : confined(local);
   }
 
   /** Whether the node is a worker that has no way to the swarm's state. */
@@ -79,7 +122,7 @@ public record Access(
           "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" to"
               + " connect this node to swarm and try again.");
     }
-    return swarm;
+    return confined(swarm);
   }
 
   private static ApiException workersCanNot() {

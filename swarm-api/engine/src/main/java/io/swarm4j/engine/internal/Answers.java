@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Json;
@@ -14,6 +16,11 @@ public final class Answers {
 
   public static Response json(int status, JsonNode tree) {
     return Response.of(status, "application/json", Json.bytes(tree));
+  }
+
+  /** Lines for people. */
+  public static Response text(String text) {
+    return Response.of(200, "text/plain; charset=utf-8", (text + "\n").getBytes(UTF_8));
   }
 
   /** Done, nothing to say; an empty 200. */

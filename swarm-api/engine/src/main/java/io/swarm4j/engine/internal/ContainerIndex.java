@@ -79,10 +79,7 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
    */
   synchronized List<Task> startingWith(String prefix, View view) {
     if (revision < view.revision()) {
-      return view.tasks().stream()
-          .filter(task -> Digests.containerIdStartsWith(task, prefix))
-          .sorted(Comparator.comparing(Digests::containerId))
-          .toList();
+      return search(prefix, view);
     }
     List<Task> found = new ArrayList<>();
     for (Map.Entry<String, TaskId> entry : tasks.tailMap(prefix, true).entrySet()) {
@@ -95,6 +92,14 @@ public final class ContainerIndex implements AutoCloseable, ChangeFeed.Listener 
       }
     }
     return found;
+  }
+
+  /** The same without an index. */
+  static List<Task> search(String prefix, View view) {
+    return view.tasks().stream()
+        .filter(task -> Digests.containerIdStartsWith(task, prefix))
+        .sorted(Comparator.comparing(Digests::containerId))
+        .toList();
   }
 
   @Override

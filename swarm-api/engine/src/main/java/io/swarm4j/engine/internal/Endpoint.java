@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
@@ -8,6 +9,7 @@ import io.swarm4j.engine.internal.attachments.ConnectRoutes;
 import io.swarm4j.engine.internal.attachments.ContainerAttachments;
 import io.swarm4j.engine.internal.attachments.GuestRoutes;
 import io.swarm4j.engine.internal.attachments.GuestSweep;
+import io.swarm4j.engine.internal.callers.ScopeSeat;
 import io.swarm4j.engine.internal.proxy.EngineOutlet;
 import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.ContainerEndRoutes;
@@ -23,6 +25,7 @@ import io.swarm4j.engine.internal.routes.NetworkRoutes;
 import io.swarm4j.engine.internal.routes.NodeRoutes;
 import io.swarm4j.engine.internal.routes.OperatorRoutes;
 import io.swarm4j.engine.internal.routes.PayloadRoutes;
+import io.swarm4j.engine.internal.routes.ScopeRoutes;
 import io.swarm4j.engine.internal.routes.ServiceRoutes;
 import io.swarm4j.engine.internal.routes.SwarmRoutes;
 import io.swarm4j.engine.internal.routes.SystemRoutes;
@@ -31,7 +34,9 @@ import io.swarm4j.engine.internal.routes.TopRoute;
 import io.swarm4j.engine.internal.routes.VolumeRoutes;
 import io.swarm4j.store.Actor;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,20 +51,35 @@ public final class Endpoint implements AutoCloseable {
   private final Routes routes;
 
   /**
-   * Watches nothing yet.
+   * An endpoint for operators. Watches nothing yet.
    *
    * @param engine the node's container engine, which it does not close; null for none
+   * @param namesCallers whether each request comes from a caller with a name
    */
-  public Endpoint(NodeSeat seat, boolean strict, @Nullable LocalEngine engine) {
-    access = new Access(seat, strict, engine, new PerSwarm<>(seat, true, ContainerIndex::new));
-    events = new PerSwarm<>(seat, EventHub::new);
+  public Endpoint(
+      NodeSeat seat, boolean strict, @Nullable LocalEngine engine, boolean namesCallers) {
+    this(
+        new Access(
+            seat, strict, engine, new PerSwarm<>(seat, true, ContainerIndex::new), namesCallers),
+        EventHub::new);
+  }
+
+  /** An endpoint for the callers of a scope. It has no watch of its own, and needs no closing. */
+  public Endpoint(ScopeSeat seat, EventHub events) {
+    this(new Access(seat, false, null, null, true), swarm -> events);
+  }
+
+  private Endpoint(Access access, Function<Swarm, EventHub> hub) {
+    NodeSeat seat = access.seat();
+    this.access = access;
+    events = new PerSwarm<>(seat, hub);
     guests = new PerSwarm<>(seat, true, swarm -> new GuestSweep(swarm, seat::detach));
     sessions = new ExecSessions(seat.time().newChance());
     routes = newRoutes();
   }
 
   private Routes newRoutes() {
-    Routes routes = new Routes(request -> EngineOnly.refusal(request, access.engine() != null));
+    Routes routes = new Routes(request -> EngineOnly.refusal(request, access));
     new SystemRoutes(access).addTo(routes);
     new SwarmRoutes(access).addTo(routes);
     new ServiceRoutes(access).addTo(routes);
@@ -77,6 +97,7 @@ public final class Endpoint implements AutoCloseable {
     volumes.addTo(routes);
     new ImageRoutes(access, volumes).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
+    new ScopeRoutes(access).addTo(routes);
     if (access.engine() != null) {
       ContainerAttachments attachments = new ContainerAttachments(access, guests);
       new GuestRoutes(access, access.engine(), attachments).addTo(routes);
@@ -99,19 +120,27 @@ public final class Endpoint implements AutoCloseable {
     return engine == null ? Outlet.NONE : new EngineOutlet(access, engine, originGuard, sessions);
   }
 
-  /** The newest version of the Engine API that all who answer are known to speak. */
-  public ApiVersion newestHeard() {
-    return access.newestHeard();
+  public Access access() {
+    return access;
   }
 
-  /** Answers a request, whose path may begin with a version. */
-  public CompletionStage<Response> answer(Request request) {
+  /** The permission of each route, by its method and path. */
+  public Map<String, Permission> permissions() {
+    return routes.permissions();
+  }
+
+  /**
+   * Answers a request, whose path may begin with a version.
+   *
+   * @param granted the most that its caller may do
+   */
+  public CompletionStage<Response> answer(Request request, Permission granted) {
     events.prepare(); // so that what this request changes can be asked for later
     ApiVersion version = ApiVersion.of(request);
     if (version == null) {
       return access
           .newest()
-          .thenCompose(Actor.keep(newest -> routes.answer(request, newest.asImplied())));
+          .thenCompose(Actor.keep(newest -> routes.answer(request, newest.asImplied(), granted)));
     }
     Request plain = request.withoutFirstSegment();
     if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version
@@ -120,11 +149,11 @@ public final class Endpoint implements AutoCloseable {
           .thenCompose(
               newest -> {
                 checkSpoken(version, newest);
-                return routes.answer(plain, version);
+                return routes.answer(plain, version, granted);
               });
     }
     checkSpoken(version, ApiVersion.NEWEST);
-    return routes.answer(plain, version);
+    return routes.answer(plain, version, granted);
   }
 
   private static void checkSpoken(ApiVersion version, ApiVersion newest) {
@@ -147,6 +176,8 @@ public final class Endpoint implements AutoCloseable {
   public void close() {
     guests.close();
     events.close();
-    access.containers().close();
+    if (access.containers() != null) {
+      access.containers().close();
+    }
   }
 }

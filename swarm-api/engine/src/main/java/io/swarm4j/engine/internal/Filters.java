@@ -58,9 +58,44 @@ public final class Filters {
 
   private static boolean isFoundIn(String expression, String value) {
     try {
-      return Pattern.compile(expression).matcher(value).find();
+      return Pattern.compile(expression).matcher(new Rationed(value, expression)).find();
     } catch (PatternSyntaxException malformed) {
       return false; // as with Docker, where it fits nothing
+    }
+  }
+
+  /** A text that ends a search which backtracks without end, and would hold a thread for hours. */
+  private static final class Rationed implements CharSequence {
+    private final String text;
+    private final String expression;
+    private int reads = 100_000;
+
+    Rationed(String text, String expression) {
+      this.text = text;
+      this.expression = expression;
+    }
+
+    @Override
+    public char charAt(int index) {
+      if (reads-- < 0) {
+        throw new ApiException(400, "the filter '" + expression + "' takes too long; simplify it");
+      }
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return text;
     }
   }
 

@@ -4,6 +4,7 @@ import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -82,13 +83,26 @@ public final class Routes {
     return this;
   }
 
-  /** Finds the code for a request and runs it; 404 or 405 if there is none. */
-  public CompletionStage<Response> answer(Request request, ApiVersion version) {
+  /** The permission of each route, by its method and path, such as {@code GET /services/{id}}. */
+  public Map<String, Permission> permissions() {
+    Map<String, Permission> all = new LinkedHashMap<>();
+    routes.forEach(
+        each -> all.put(each.method() + " /" + String.join("/", each.path()), each.permission()));
+    return all;
+  }
+
+  /**
+   * Finds the handler of a request and runs it; 404 or 405 if there is none.
+   *
+   * @param granted the most that the caller may do; 403 if the route needs more
+   */
+  public CompletionStage<Response> answer(Request request, ApiVersion version, Permission granted) {
     boolean pathKnown = false;
     for (Route route : routes) {
       Map<String, String> variables = route.match(request);
       if (variables != null) {
         if (route.method().equals(request.method())) {
+          route.permission().require(granted, request);
           return route.handler().apply(new Call(request, version, variables));
         }
         pathKnown = true;

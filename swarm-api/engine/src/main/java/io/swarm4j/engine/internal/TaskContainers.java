@@ -17,25 +17,28 @@ import org.jspecify.annotations.Nullable;
  * Presents tasks of any runtime as containers, named as Docker names them: {@code web.4.<task id>}.
  *
  * @param view the state that is looked at
- * @param self the node that is asked; its own containers come first
- * @param index finds containers by their ids
+ * @param self the node that is asked; its own containers come first. Null for a tenant, who has the
+ *     containers of all nodes here
+ * @param index finds containers by their ids; null to search the view
  * @param unreachable on a manager that knows of no leader, what it last knew of all nodes
  */
 public record TaskContainers(
-    View view, NodeId self, PerSwarm<ContainerIndex> index, View unreachable) {
+    View view, @Nullable NodeId self, @Nullable PerSwarm<ContainerIndex> index, View unreachable) {
 
   private static final NodeId NOWHERE = new NodeId(0, 0);
 
   public static TaskContainers of(Access access) {
     if (access.isAlone()) {
       return new TaskContainers(View.EMPTY, NOWHERE, access.containers(), View.EMPTY);
+    } else if (access.isTenant()) {
+      return new TaskContainers(access.swarm().view(), null, access.containers(), View.EMPTY);
     }
     Swarm swarm = access.local();
     Node self = access.seat().self();
     if (self == null) {
       throw new ApiException(503, "this node is not part of a swarm");
     }
-    Swarm whole = access.seat().swarm();
+    Swarm whole = access.joined();
     View unreachable = whole == null || whole.equals(swarm) ? View.EMPTY : whole.knownView();
     return new TaskContainers(swarm.view(), self.id(), access.containers(), unreachable);
   }
@@ -55,7 +58,7 @@ public record TaskContainers(
 
   /** All that this node has, or had and still remembers. */
   public List<Task> here() {
-    return on(self);
+    return self == null ? everywhere() : on(self);
   }
 
   public List<Task> on(NodeId node) {
@@ -97,9 +100,7 @@ public record TaskContainers(
       return named;
     }
     List<Task> found =
-        reference.isEmpty() || state.tasks().isEmpty()
-            ? List.of()
-            : index.get().startingWith(reference, state);
+        reference.isEmpty() || state.tasks().isEmpty() ? List.of() : startingWith(reference, state);
     for (Predicate<Task> near : List.<Predicate<Task>>of(this::isHere, task -> true)) {
       List<Task> candidates = found.stream().filter(near).toList();
       if (candidates.size() == 1
@@ -111,6 +112,12 @@ public record TaskContainers(
       }
     }
     return null;
+  }
+
+  private List<Task> startingWith(String prefix, View state) {
+    return index == null
+        ? ContainerIndex.search(prefix, state)
+        : index.get().startingWith(prefix, state);
   }
 
   /** Names end with the id of the task, so that none has to be looked for. */
@@ -126,7 +133,7 @@ public record TaskContainers(
   }
 
   private boolean isHere(Task task) {
-    return self.equals(task.nodeId());
+    return self == null || self.equals(task.nodeId());
   }
 
   public String name(Task task) {

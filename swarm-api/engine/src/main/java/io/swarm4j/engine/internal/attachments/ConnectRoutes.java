@@ -158,7 +158,7 @@ public final class ConnectRoutes {
   /** One task holds all networks that a container was created on: the others are added again. */
   private void leaveFirstNetworks(ObjectNode container, Network network) {
     Map<Network, JsonNode> others = new LinkedHashMap<>();
-    for (Network each : access.seat().networks()) {
+    for (Network each : access.networks()) {
       JsonNode place = place(container, each);
       if (!each.id().equals(network.id()) && place.isObject() && addedFor(place).isEmpty()) {
         others.put(each, place);
@@ -189,7 +189,7 @@ public final class ConnectRoutes {
 
   /** The overlay that a client means, as far as this node knows. */
   private @Nullable Network known(String reference) {
-    Network network = NetworkRoutes.knownHere(access.seat(), reference);
+    Network network = NetworkRoutes.knownHere(access, reference);
     return network != null && network.spec().driver().equals("overlay") ? network : null;
   }
 

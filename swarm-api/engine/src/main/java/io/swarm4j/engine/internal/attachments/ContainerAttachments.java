@@ -8,7 +8,6 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.PerSwarm;
-import io.swarm4j.engine.internal.routes.ExecRoutes;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Ip;
@@ -142,11 +141,7 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
         .tasks()
         .exec(
             task.toString(),
-            ExecSpec.builder()
-                .command(List.of(command))
-                .stdin(true)
-                .actor(ExecRoutes.ACTOR)
-                .build(),
+            ExecSpec.builder().command(List.of(command)).stdin(true).actor(access.actor()).build(),
             new ExecStreams(new ByteArrayInputStream(input), out, OutputStream.nullOutputStream()))
         .exit()
         .toCompletableFuture()

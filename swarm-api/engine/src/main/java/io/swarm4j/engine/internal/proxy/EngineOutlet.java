@@ -123,12 +123,12 @@ public final class EngineOutlet implements Outlet {
             && request.method().equals("GET")
             && (path.size() == 1
                 || (NetworkRoutes.isOfSwarm(request)
-                    && NetworkRoutes.knownHere(access.seat(), path.get(1)) != null)));
+                    && NetworkRoutes.knownHere(access, path.get(1)) != null)));
   }
 
   /** A manager adds the swarm's volumes to those of its engine. */
   private boolean mayMeanSwarmVolumes(List<String> path, String method) {
-    Swarm swarm = access.seat().swarm();
+    Swarm swarm = access.joined();
     if (swarm == null || !access.isManager() || access.seat().isLeaderless()) {
       return false;
     } else if (path.size() == 1) {
@@ -145,7 +145,7 @@ public final class EngineOutlet implements Outlet {
       return true; // the one depends on the driver, the other concerns both
     }
     if (access.seat().isLeaderless()) {
-      return NetworkRoutes.knownHere(access.seat(), reference) != null;
+      return NetworkRoutes.knownHere(access, reference) != null;
     }
     try {
       Network found = access.member().networks().get(reference);

@@ -1,6 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.engine.internal.Access;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Service;
@@ -16,10 +17,11 @@ final class Accounts {
   private Accounts() {}
 
   /** A line for each node and service. */
-  static String ofAll(Swarm swarm) {
+  static String ofAll(Access access) {
+    Swarm swarm = access.swarm();
     View view = swarm.view();
     List<String> lines = new ArrayList<>();
-    for (Node node : swarm.nodes().list()) {
+    for (Node node : nodes(access)) {
       lines.add(swarm.nodes().explain(node, view).toString());
     }
     for (Service service : swarm.services().list()) {
@@ -32,10 +34,11 @@ final class Accounts {
    * A line for each node, service or task with a name, id or unique id prefix; of a slot such as
    * {@code web.1}, for its newest task.
    */
-  static String of(Swarm swarm, String name) {
+  static String of(Access access, String name) {
+    Swarm swarm = access.swarm();
     View view = swarm.view();
     List<String> lines = new ArrayList<>();
-    for (Node node : view.nodes()) {
+    for (Node node : nodes(access)) {
       if (node.hostname().equals(name) || isMeant(node.id().toString(), name)) {
         lines.add(swarm.nodes().explain(node, view).toString());
       }
@@ -57,6 +60,10 @@ final class Accounts {
       throw NotFoundException.of("node, service or task", name);
     }
     return text(lines);
+  }
+
+  private static List<Node> nodes(Access access) {
+    return access.isTenant() ? List.of() : access.swarm().nodes().list();
   }
 
   /** A line break in a label or an error must not look like the line of another service. */

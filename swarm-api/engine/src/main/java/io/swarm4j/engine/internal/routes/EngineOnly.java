@@ -1,6 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
 import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import java.util.List;
 import java.util.Map;
@@ -38,11 +39,9 @@ public final class EngineOnly {
   /**
    * Why a request cannot be served.
    *
-   * @param hasEngine whether the node has an engine, so that the request is about a container of
-   *     another node
    * @return null if it is none for an engine either
    */
-  public static @Nullable ApiException refusal(Request request, boolean hasEngine) {
+  public static @Nullable ApiException refusal(Request request, Access access) {
     List<String> path = request.segments();
     String remedy = path.isEmpty() ? null : REMEDIES.get(path.get(0));
     if (remedy == null) {
@@ -51,12 +50,14 @@ public final class EngineOnly {
       remedy = "run it as a service of the swarm: docker service create";
     }
     String why =
-        hasEngine
-            ? "only the Docker Engine of the container's own node does that"
-            : "this node has no Docker Engine";
+        access.isTenant()
+            ? "the Docker Engines of the nodes are closed to tenants"
+            : access.engine() != null // so the request is about a container of another node
+                ? "only the Docker Engine of the container's own node does that"
+                : "this node has no Docker Engine";
     // Of what no engine is there for nothing can be found: a client that looks for a name continues
     // elsewhere.
     boolean looksForOne = request.method().equals("GET") && path.size() > 1;
-    return new ApiException(looksForOne ? 404 : 501, why + "; " + remedy);
+    return new ApiException(looksForOne ? 404 : access.isTenant() ? 403 : 501, why + "; " + remedy);
   }
 }

@@ -25,19 +25,24 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
 
   private static final long MOST_PENDING = 1 << 20;
 
-  private final Swarm swarm;
+  private final @Nullable Swarm swarm;
   private final ArrayDeque<EventJson> past = new ArrayDeque<>();
   private final List<Listener> listeners = new ArrayList<>();
   private AutoCloseable watch = () -> {};
   private boolean closed;
 
-  public EventHub(Swarm swarm) {
+  /**
+   * A hub without listeners.
+   *
+   * @param swarm is watched; null if the hub's owner passes the changes on
+   */
+  public EventHub(@Nullable Swarm swarm) {
     this.swarm = swarm;
     follow();
   }
 
   private synchronized void follow() {
-    if (!closed) {
+    if (!closed && swarm != null) {
       watch = swarm.watch(swarm.knownView().revision(), change -> true, this);
     }
   }

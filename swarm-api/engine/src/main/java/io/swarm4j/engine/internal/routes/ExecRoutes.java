@@ -24,7 +24,6 @@ import java.util.Map;
 
 /** Serves exec and attach for the containers of tasks. */
 public final class ExecRoutes {
-  public static final String ACTOR = "engine api";
 
   private final Access access;
   private final ExecSessions sessions;
@@ -60,7 +59,8 @@ public final class ExecRoutes {
           equals < 0 ? entry : entry.substring(0, equals),
           equals < 0 ? "" : entry.substring(equals + 1));
     }
-    var spec = ExecSpec.builder().command(command).env(env).stdin(stdin).tty(tty).actor(ACTOR);
+    var spec =
+        ExecSpec.builder().command(command).env(env).stdin(stdin).tty(tty).actor(access.actor());
     String user = body.text("User");
     if (user != null) {
       spec.user(user);
@@ -174,8 +174,9 @@ public final class ExecRoutes {
     Task task = TaskContainers.of(access).find(call.variable("id"));
     var container = swarm.view().specOf(task).task().container();
     boolean stdin = call.query().flag("stdin") && container.openStdin();
+    String actor = access.actor();
     return Hijack.response(
         container.tty(),
-        streams -> swarm.tasks().attach(task.id().toString(), ACTOR, stdin, streams));
+        streams -> swarm.tasks().attach(task.id().toString(), actor, stdin, streams));
   }
 }

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.docker.KernelDocker;
-import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -32,6 +31,7 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.List;
@@ -68,9 +68,9 @@ public final class NetworkRoutes {
   private CompletionStage<Response> list(Call call) {
     Filters filters = call.filters("dangling", "driver", "id", "label", "name", "scope", "type");
     filters.allow("type", Set.of("builtin", "custom"));
-    Swarm swarm = access.seat().swarm();
+    Swarm swarm = access.joined();
     List<Network> found =
-        access.seat().networks().stream()
+        access.networks().stream()
             .filter(network -> filters.is("driver", network.spec().driver()))
             .filter(network -> filters.matches("id", network.id().toString()))
             .filter(network -> filters.matches("name", network.name()))
@@ -117,8 +117,8 @@ public final class NetworkRoutes {
   }
 
   /** A network that a node knows though it has no way to the swarm's state. */
-  public static @Nullable Network knownHere(NodeSeat seat, String reference) {
-    return seat.networks().stream()
+  public static @Nullable Network knownHere(Access access, String reference) {
+    return access.networks().stream()
         .filter(each -> NetworkLookup.isMeant(each, reference))
         .findFirst()
         .orElse(null);
@@ -129,7 +129,7 @@ public final class NetworkRoutes {
     if (!isOfSwarm(call.request()) || access.isAlone()) {
       throw new ApiException(404, "network " + name + " not found");
     }
-    Network known = access.isCutOff() ? knownHere(access.seat(), name) : null;
+    Network known = access.isCutOff() ? knownHere(access, name) : null;
     Swarm swarm = known == null ? access.member() : access.local();
     Network network = known == null ? find(swarm, name) : known;
     ObjectNode json = NetworkJson.write(network);
@@ -192,7 +192,7 @@ public final class NetworkRoutes {
 
   private Response disconnect(Call call) {
     if (!leavesByItself(call, access)) {
-      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), false));
+      throw Objects.requireNonNull(EngineOnly.refusal(call.request(), access));
     }
     find(access.member(), call.variable("id")); // or says that there is none
     return Answers.done();
@@ -230,9 +230,10 @@ public final class NetworkRoutes {
             : LocalEngine.orIfSilent(engine.read(sparingOurs(call)), Json.object());
     return theirs
         .thenCompose(
-            answer ->
-                removeUnused(swarm, network -> isWanted(network, filters, before))
-                    .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
+            Actor.keep(
+                answer ->
+                    removeUnused(swarm, network -> isWanted(network, filters, before))
+                        .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours))))
         .thenApply(Answers::json);
   }
 
@@ -272,7 +273,7 @@ public final class NetworkRoutes {
     }
     for (Network network : swarm.networks().list()) {
       if (wanted.test(network)) {
-        removed = removed.thenCompose(names -> removeIfUnused(swarm, network, names));
+        removed = removed.thenCompose(Actor.keep(names -> removeIfUnused(swarm, network, names)));
       }
     }
     return removed;

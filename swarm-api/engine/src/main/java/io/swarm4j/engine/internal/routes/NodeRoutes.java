@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.Permission.READ;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
@@ -15,9 +16,11 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.NodeJson;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 
 /** Serves {@code /nodes}. */
@@ -44,6 +47,9 @@ public final class NodeRoutes {
     filters.check("role", ROLES::contains);
     filters.check("membership", MEMBERSHIPS::contains);
     View view = access.swarm().view();
+    if (access.isTenant()) {
+      return Answers.json(Json.list(withTasks(view), NodeRoutes::state));
+    }
     List<Node> found =
         view.nodes().stream()
             .filter(node -> filters.prefix("id", node.id().toString()))
@@ -56,10 +62,27 @@ public final class NodeRoutes {
     return Answers.json(Json.list(found, node -> NodeJson.write(node, view.cluster())));
   }
 
+  /** The CLI shows the progress of a service by its tasks on nodes that are not down. */
+  private static List<Node> withTasks(View view) {
+    return view.tasks().stream()
+        .map(Task::nodeId)
+        .filter(Objects::nonNull)
+        .distinct()
+        .map(view::node)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   private Response inspect(Call call) {
     Swarm swarm = access.swarm();
     Node node = swarm.nodes().get(call.variable("id"));
     return Answers.json(NodeJson.write(node, swarm.view().cluster()));
+  }
+
+  private static ObjectNode state(Node node) {
+    ObjectNode json = Json.object().put("ID", node.id().toString());
+    json.putObject("Status").put("State", node.status().state().name().toLowerCase(Locale.ROOT));
+    return json;
   }
 
   private CompletionStage<Response> update(Call call) {

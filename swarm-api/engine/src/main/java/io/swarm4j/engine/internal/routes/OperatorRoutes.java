@@ -1,8 +1,8 @@
 package io.swarm4j.engine.internal.routes;
 
+import static io.swarm4j.engine.internal.Answers.text;
 import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.Permission.READ;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
@@ -37,17 +37,13 @@ public final class OperatorRoutes {
     routes
         .later("GET", "/swarm4j/doctor", OPERATOR, call -> examine(false))
         .later("POST", "/swarm4j/doctor", OPERATOR, call -> examine(true))
-        .get("/swarm4j/explain", READ, call -> text(Accounts.ofAll(access.swarm())))
+        .get("/swarm4j/explain", READ, call -> text(Accounts.ofAll(access)))
         .get(
             "/swarm4j/explain/{name}",
             READ,
-            call -> text(Accounts.of(access.swarm(), call.variable("name"))))
+            call -> text(Accounts.of(access, call.variable("name"))))
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
-  }
-
-  private static Response text(String text) {
-    return Response.of(200, "text/plain; charset=utf-8", (text + "\n").getBytes(UTF_8));
   }
 
   /** Names all that is wrong, a line each. */

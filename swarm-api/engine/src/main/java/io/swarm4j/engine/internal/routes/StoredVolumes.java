@@ -35,7 +35,7 @@ final class StoredVolumes {
 
   /** None on a worker, or on a manager without a leader. */
   StoredVolumes(Access access) {
-    swarm = access.isManager() && !access.seat().isLeaderless() ? access.seat().swarm() : null;
+    swarm = access.isManager() && !access.seat().isLeaderless() ? access.joined() : null;
     view = swarm == null ? View.EMPTY : swarm.view();
     self = access.seat().nodeId();
     all = swarm == null ? List.of() : VolumeCatalog.all(view);

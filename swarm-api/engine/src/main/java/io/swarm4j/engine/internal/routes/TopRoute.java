@@ -42,8 +42,13 @@ public final class TopRoute {
     if (!ContainerJson.isRunning(task)) {
       throw new ApiException(409, "container " + call.variable("id") + " is not running");
     }
+    String options = call.query().get("ps_args", USUAL_OPTIONS).strip();
+    if (access.isTenant() && !options.equals(USUAL_OPTIONS)) {
+      throw new ApiException(
+          403, "ps_args: ps runs on the node, and takes no options from tenants");
+    }
     List<String> command = new ArrayList<>(List.of("ps"));
-    command.addAll(List.of(call.query().get("ps_args", USUAL_OPTIONS).strip().split("\\s+")));
+    command.addAll(List.of(options.split("\\s+")));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream complaint = new ByteArrayOutputStream();
     return access
@@ -51,7 +56,7 @@ public final class TopRoute {
         .tasks()
         .exec(
             task.id().toString(),
-            ExecSpec.builder().command(command).actor(ExecRoutes.ACTOR).processes(true).build(),
+            ExecSpec.builder().command(command).actor(access.actor()).processes(true).build(),
             new ExecStreams(InputStream.nullInputStream(), out, complaint))
         .exit()
         .thenApply(

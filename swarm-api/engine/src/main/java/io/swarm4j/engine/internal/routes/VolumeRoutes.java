@@ -50,7 +50,9 @@ public final class VolumeRoutes {
   }
 
   private Volumes volumes() {
-    return access.isAlone() ? Volumes.NONE : access.local().nodes().volumes(access.seat().nodeId());
+    return access.isAlone() || access.isTenant()
+        ? Volumes.NONE
+        : access.local().nodes().volumes(access.seat().nodeId());
   }
 
   private CompletionStage<Response> list(Call call) {

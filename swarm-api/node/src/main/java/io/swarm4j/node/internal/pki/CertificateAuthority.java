@@ -31,6 +31,8 @@ import javax.security.auth.x500.X500Principal;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.CertIOException;
@@ -49,13 +51,13 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * Issues X.509 certificates with Docker's parameters: curve P-256, a root that is valid for twenty
  * years, and node certificates backdated by an hour against clock skew.
  *
- * <p>The one place that knows the library for X.509. Immutable.
+ * <p>Immutable.
  */
 public final class CertificateAuthority {
   private static final int FEWEST_RSA_BITS = 2048;
   private static final X500Principal ROOT = new X500Principal("CN=swarm-ca");
   private static final Duration ROOT_LIFE = Duration.ofDays(20 * 365);
-  private static final Duration BACKDATED = Duration.ofHours(1);
+  static final Duration BACKDATED = Duration.ofHours(1);
 
   /** When a certificate was made; what another authority signed may seem newer than it is. */
   static Instant issued(X509Certificate certificate) {
@@ -87,17 +89,20 @@ public final class CertificateAuthority {
   /** An authority with a new root. */
   public static CertificateAuthority create(Time time) {
     KeyPair pair = newKey();
-    Instant now = time.now();
-    X509Certificate root =
-        sign(
-            ROOT,
-            pair.getPrivate(),
-            ROOT,
-            pair.getPublic(),
-            now.minus(BACKDATED),
-            now.plus(ROOT_LIFE),
-            true);
+    X509Certificate root = selfSigned(ROOT, pair, time.now());
     return new CertificateAuthority(root, pair.getPrivate(), List.of(root), time);
+  }
+
+  static X509Certificate selfSigned(X500Principal name, KeyPair pair, Instant now) {
+    return sign(
+        name,
+        pair.getPrivate(),
+        name,
+        pair.getPublic(),
+        now.minus(BACKDATED),
+        now.plus(ROOT_LIFE),
+        List.of(),
+        List.of());
   }
 
   /**
@@ -217,7 +222,8 @@ public final class CertificateAuthority {
             nodeKey,
             now.minus(BACKDATED),
             now.plus(life),
-            false);
+            List.of(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
+            List.of());
     List<X509Certificate> chain = new ArrayList<>();
     chain.add(certificate);
     chain.addAll(path);
@@ -250,17 +256,26 @@ public final class CertificateAuthority {
         other.getPublicKey(),
         now.minus(BACKDATED),
         root.getNotAfter().toInstant(),
-        true);
+        List.of(),
+        List.of());
   }
 
-  private static X509Certificate sign(
+  /**
+   * Makes a certificate.
+   *
+   * @param purposes what it is good for; none for that of an authority
+   * @param names the alternative names of its subject
+   */
+  static X509Certificate sign(
       X500Principal issuer,
       PrivateKey issuerKey,
       X500Principal subject,
       PublicKey subjectKey,
       Instant from,
       Instant until,
-      boolean authority) {
+      List<KeyPurposeId> purposes,
+      List<GeneralName> names) {
+    boolean authority = purposes.isEmpty();
     try {
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
@@ -278,8 +293,13 @@ public final class CertificateAuthority {
         builder.addExtension(
             Extension.extendedKeyUsage,
             false,
-            new ExtendedKeyUsage(
-                new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
+            new ExtendedKeyUsage(purposes.toArray(KeyPurposeId[]::new)));
+      }
+      if (!names.isEmpty()) {
+        builder.addExtension(
+            Extension.subjectAlternativeName,
+            false,
+            new GeneralNames(names.toArray(GeneralName[]::new)));
       }
       return new JcaX509CertificateConverter().getCertificate(builder.build(signer(issuerKey)));
     } catch (CertIOException | GeneralSecurityException | OperatorCreationException unfit) {

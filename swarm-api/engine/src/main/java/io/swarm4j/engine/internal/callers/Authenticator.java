@@ -1,0 +1,150 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.swarm4j.engine.Caller;
+import io.swarm4j.engine.http.Outlet;
+import io.swarm4j.engine.http.Peer;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.node.internal.pki.ApiAuthority;
+import io.swarm4j.security.Certificates;
+import io.swarm4j.store.View;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says who a credential stands for.
+ *
+ * @param tokens the program's check of bearer tokens; null if it has none
+ * @param certificates its check of the certificates of its own authority; null if their holders are
+ *     operators
+ */
+public record Authenticator(
+    @Nullable Function<String, Optional<Caller>> tokens,
+    @Nullable Function<X509Certificate, Optional<Caller>> certificates) {
+  private static final Logger LOG = LoggerFactory.getLogger(Authenticator.class);
+  private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
+
+  /**
+   * The credential of a request. Does not block.
+   *
+   * @return null for an operator who needs none: the way on which the request came is the proof
+   * @throws ApiException 401 if it lacks one
+   */
+  public @Nullable Credential credential(Request request) {
+    String header = tokens == null ? null : request.header("Authorization");
+    X509Certificate certificate = request.certificate();
+    if (header != null) {
+      Matcher bearer = BEARER.matcher(header);
+      if (!bearer.matches()) {
+        throw refused("the header Authorization has no bearer token; write 'Bearer TOKEN'");
+      }
+      return new Credential.Token(bearer.group(1));
+    } else if (certificate != null && ApiAuthority.isIssuerOf(certificate)) {
+      return new Credential.Issued(certificate);
+    } else if (certificate != null) {
+      return certificates == null ? null : new Credential.Foreign(certificate);
+    } else if (request.local() || (tokens == null && certificates == null)) {
+      return null;
+    }
+    throw refused(
+        tokens == null
+            ? "this port needs a client certificate"
+            : "this port needs a token in the header 'Authorization: Bearer TOKEN'");
+  }
+
+  /** The same outlet, for none but the operators who need no credential. */
+  public Outlet guard(Outlet outlet) {
+    return new Outlet() {
+      @Override
+      public @Nullable Peer of(Request head) {
+        try {
+          return credential(head) == null ? outlet.of(head) : null;
+        } catch (ApiException unknown) {
+          return null; // which is told on the usual way
+        }
+      }
+
+      @Override
+      public String target(String asked) {
+        return outlet.target(asked);
+      }
+    };
+  }
+
+  /**
+   * Who a credential stands for. Blocks for as long as the program's check takes.
+   *
+   * @param state all scopes
+   * @throws ApiException 401 if it is not valid; 503 if the program's check fails
+   */
+  Identity identify(Credential credential, View state, Instant now) {
+    if (credential instanceof Credential.Token token) {
+      return inScope(ask(tokens, token.text(), "the token"), state);
+    } else if (credential instanceof Credential.Foreign foreign) {
+      requireCurrent(foreign.certificate(), now);
+      return inScope(ask(certificates, foreign.certificate(), "the client certificate"), state);
+    }
+    X509Certificate certificate = ((Credential.Issued) credential).certificate();
+    requireCurrent(certificate, now);
+    return issued(certificate, state);
+  }
+
+  /** What the program's failure says is for its log, not for a client that is still unknown. */
+  private static <T> Caller ask(
+      @Nullable Function<T, Optional<Caller>> check, T shown, String what) {
+    Optional<Caller> caller;
+    try {
+      caller = check == null ? Optional.empty() : Objects.requireNonNull(check.apply(shown));
+    } catch (RuntimeException failed) {
+      LOG.warn("the check of {} of a request failed", what, failed);
+      throw new ApiException(503, what + " could not be checked; try again");
+    }
+    return caller.orElseThrow(() -> refused(what + " is not valid"));
+  }
+
+  private static Identity inScope(Caller caller, View state) {
+    if (caller.scope().isEmpty()) {
+      return new Identity(caller.name(), null, caller.role());
+    }
+    Scope scope = IssuedCertificates.scope(state, caller.scope());
+    if (scope == null) {
+      throw refused("scope " + caller.scope() + " of " + caller.name() + " does not exist");
+    }
+    return new Identity(caller.name(), scope.id(), caller.role());
+  }
+
+  private static Identity issued(X509Certificate certificate, View state) {
+    String id = ApiAuthority.scopeOf(certificate);
+    Scope scope = id.isEmpty() ? null : IssuedCertificates.scope(state, id);
+    if (scope == null && !id.isEmpty()) {
+      throw refused("the scope of the client certificate has been removed");
+    }
+    String fingerprint = Certificates.fingerprint(certificate);
+    return IssuedCertificates.of(state, scope).stream()
+        .filter(each -> each.fingerprint().equals(fingerprint))
+        .map(each -> new Identity(each.name(), scope == null ? null : scope.id(), each.role()))
+        .findAny()
+        .orElseThrow(() -> refused("the client certificate has been revoked; ask for a new one"));
+  }
+
+  /** A connection may outlive the certificate that opened it. */
+  private static void requireCurrent(X509Certificate certificate, Instant now) {
+    Instant end = certificate.getNotAfter().toInstant();
+    if (now.isAfter(end)) {
+      throw refused("the client certificate expired at " + end + "; ask for a new one");
+    }
+  }
+
+  private static ApiException refused(String why) {
+    return new ApiException(401, why);
+  }
+}

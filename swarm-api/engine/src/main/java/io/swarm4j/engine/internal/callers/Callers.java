@@ -1,0 +1,172 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.PerSwarm;
+import io.swarm4j.engine.internal.Permission;
+import io.swarm4j.engine.internal.callers.OpenStreams.Grant;
+import io.swarm4j.engine.internal.callers.Tenants.Tenant;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.store.Actor;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/**
+ * Serves the requests that have a credential: checks it for each request, and every second for as
+ * long as it has streams. They run on threads of their own, so that a slow check or a slow request
+ * delays no other. Thread-safe.
+ */
+public final class Callers implements AutoCloseable {
+  private static final Duration RECHECK = Duration.ofSeconds(1);
+  private static final Duration CHECK_LIMIT = Duration.ofSeconds(10);
+  private static final Duration TIDY = Duration.ofMinutes(1);
+
+  private final NodeSeat seat;
+  private final Access access;
+  private final Authenticator authenticator;
+  private final Function<Request, CompletionStage<Response>> operator;
+  private final Loop loop;
+  private final BlockingWork work;
+  private final PerSwarm<Tenants> tenants;
+  private final OpenStreams streams = new OpenStreams();
+  private final Set<Grant> checking = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean started = new AtomicBoolean();
+
+  /**
+   * Does nothing until the first request.
+   *
+   * @param access that of the node's operators
+   * @param operator answers the administrators of the default scope
+   */
+  public Callers(
+      String name,
+      Access access,
+      Authenticator authenticator,
+      Function<Request, CompletionStage<Response>> operator) {
+    this.seat = access.seat();
+    this.access = access;
+    this.authenticator = authenticator;
+    this.operator = operator;
+    this.loop = seat.time().newLoop(name + "-callers");
+    this.work = new BlockingWork(seat.time(), name + "-caller", loop);
+    this.tenants = new PerSwarm<>(seat, Tenants::new);
+  }
+
+  /** Answers a request in the scope and role of its credential; fails if that is not valid. */
+  public CompletionStage<Response> answer(Request request, Credential credential) {
+    if (!started.getAndSet(true)) {
+      every(RECHECK, this::recheck);
+      every(TIDY, () -> work.execute(this::tidy));
+    }
+    return inTime(() -> identify(credential, access.swarm().view()))
+        .thenComposeAsync(
+            identity ->
+                Actor.as(identity.name(), () -> serve(request, new Grant(credential, identity))),
+            work);
+  }
+
+  private Identity identify(Credential credential, View state) {
+    return authenticator.identify(credential, state, seat.time().now());
+  }
+
+  private <T> CompletableFuture<T> inTime(Callable<T> check) {
+    return work.callWithin(CHECK_LIMIT, () -> Optional.of(check.call()), Optional::<T>empty)
+        .thenApply(result -> result.orElseThrow(Callers::late));
+  }
+
+  private static ApiException late() {
+    return new ApiException(
+        503,
+        "the credential could not be checked within "
+            + CHECK_LIMIT.toSeconds()
+            + " s: no manager leads, or the check does not answer; try again");
+  }
+
+  private CompletionStage<Response> serve(Request request, Grant grant) {
+    Permission permission = grant.identity().permission();
+    if (permission == Permission.OPERATOR) {
+      return operator
+          .apply(request)
+          .thenApply(response -> OpenStreams.observed(response, sink -> streams.add(grant, sink)));
+    }
+    Tenant tenant = tenants.get().of(grant.identity().scope());
+    tenant.requireRoom();
+    Runnable answered = tenant.opened();
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(asked -> tenant.endpoint().answer(asked, permission))
+        .whenComplete((response, failure) -> answered.run())
+        .thenApply(
+            response ->
+                OpenStreams.observed(
+                    response,
+                    sink -> {
+                      streams.add(grant, sink);
+                      sink.whenEnded(tenant.opened());
+                    }));
+  }
+
+  private void every(Duration period, Runnable task) {
+    loop.schedule(
+        period,
+        () -> {
+          every(period, task);
+          task.run();
+        });
+  }
+
+  /** A stream also ends if its credential cannot be checked: it may have been revoked. */
+  private void recheck() {
+    List<Grant> due = streams.grants().stream().filter(checking::add).toList();
+    if (due.isEmpty()) {
+      return;
+    }
+    CompletableFuture<View> state = inTime(() -> access.swarm().view());
+    for (Grant grant : due) {
+      var unused =
+          state
+              .thenCompose(view -> identifyAgain(grant.credential(), view))
+              .whenComplete(
+                  (identity, failure) -> {
+                    if (!grant.identity().equals(identity)) {
+                      streams.abort(grant);
+                    }
+                    checking.remove(grant);
+                  });
+    }
+  }
+
+  private CompletionStage<Identity> identifyAgain(Credential credential, View state) {
+    return credential instanceof Credential.Issued // which the program is not asked about
+        ? CompletableFuture.completedFuture(identify(credential, state))
+        : inTime(() -> identify(credential, state));
+  }
+
+  private void tidy() {
+    try {
+      tenants.get().forgetUnused(loop.now());
+    } catch (SwarmException noManager) {
+      tenants.close();
+    }
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+    work.close();
+    tenants.close();
+  }
+}

@@ -1,0 +1,182 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.ClientAuthority;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.internal.pki.ApiAuthority;
+import io.swarm4j.node.internal.pki.CertificateAuthority;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import java.net.SocketException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * TLS by the swarm's own authority for clients. A manager signs its certificate itself, in memory,
+ * and anew after a minute, since its addresses may change. On a worker, and until the swarm has
+ * issued a certificate, every handshake fails. Thread-safe.
+ */
+public final class IssuedTls extends X509ExtendedKeyManager implements X509TrustManager {
+  private static final Logger LOG = LoggerFactory.getLogger(IssuedTls.class);
+  private static final String ALIAS = "server";
+  private static final Duration LIFE = Duration.ofDays(30);
+  private static final Duration RENEWAL = Duration.ofMinutes(1);
+
+  private final NodeSeat seat;
+  private final Set<String> names;
+  private final KeyPair key = CertificateAuthority.newKey();
+  private @Nullable Signed signed;
+
+  private record Signed(String pem, X509Certificate root, X509Certificate own, Instant renewAt) {}
+
+  private IssuedTls(NodeSeat seat, Set<String> names) {
+    this.seat = seat;
+    this.names = names;
+  }
+
+  /**
+   * Sets it up.
+   *
+   * @param names under which clients reach it, beside the machine's addresses
+   */
+  public static SslContext context(NodeSeat seat, Set<String> names, ClientAuth clients) {
+    IssuedTls tls = new IssuedTls(seat, Set.copyOf(names));
+    try {
+      return SslContextBuilder.forServer(tls)
+          .sslProvider(SslProvider.JDK)
+          .protocols("TLSv1.3", "TLSv1.2")
+          .trustManager(tls)
+          .clientAuth(clients)
+          .build();
+    } catch (SSLException unusable) {
+      throw new SwarmException("TLS cannot be set up: " + unusable.getMessage(), unusable);
+    }
+  }
+
+  private synchronized @Nullable Signed present() {
+    Swarm swarm = seat.swarm();
+    ClientAuthority stored = swarm == null ? null : swarm.knownView().cluster().clientAuthority();
+    Instant now = seat.time().now();
+    if (stored == null) {
+      signed = null;
+    } else if (signed == null
+        || !signed.pem().equals(stored.root())
+        || now.isAfter(signed.renewAt())) {
+      ApiAuthority authority = new ApiAuthority(stored, seat.time());
+      X509Certificate own = authority.server(key.getPublic(), hosts(), now.plus(LIFE));
+      signed = new Signed(stored.root(), authority.root(), own, now.plus(RENEWAL));
+    }
+    return signed;
+  }
+
+  private Set<String> hosts() {
+    Set<String> hosts = new TreeSet<>(names);
+    hosts.add("localhost");
+    Node self = seat.self();
+    if (self != null) {
+      hosts.add(self.status().address()); // which may be translated on its way here
+    }
+    try {
+      NetworkInterface.networkInterfaces()
+          .flatMap(NetworkInterface::inetAddresses)
+          .filter(address -> !address.isLinkLocalAddress())
+          .map(InetAddress::getHostAddress)
+          .forEach(address -> hosts.add(address.replaceFirst("%.*", "")));
+    } catch (SocketException unknown) {
+      LOG.warn("the certificate of the Engine API lacks this machine's addresses", unknown);
+    }
+    hosts.removeIf(host -> !host.matches("[-\\w.:]+"));
+    return hosts;
+  }
+
+  @Override
+  public @Nullable String chooseEngineServerAlias(
+      String keyType, Principal @Nullable [] issuers, SSLEngine engine) {
+    return keyType.equals("EC") && present() != null ? ALIAS : null;
+  }
+
+  @Override
+  public X509Certificate @Nullable [] getCertificateChain(String alias) {
+    Signed present = present();
+    return present == null ? null : new X509Certificate[] {present.own()};
+  }
+
+  @Override
+  public PrivateKey getPrivateKey(String alias) {
+    return key.getPrivate();
+  }
+
+  /**
+   * Only asks for the authority's signature. Each request is checked against the state, and can be
+   * told that its certificate has expired or was revoked.
+   */
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    Signed present = present();
+    if (present == null || !ApiAuthority.isIssuerOf(chain[0])) {
+      throw new CertificateException("this swarm has not issued the certificate");
+    }
+    try {
+      chain[0].verify(present.root().getPublicKey());
+    } catch (GeneralSecurityException forged) {
+      throw new CertificateException("this swarm has not issued the certificate", forged);
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String authType)
+      throws CertificateException {
+    throw new CertificateException("this is a server");
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    Signed present = present();
+    return present == null ? new X509Certificate[0] : new X509Certificate[] {present.root()};
+  }
+
+  @Override
+  public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+    return new String[] {ALIAS};
+  }
+
+  @Override
+  public @Nullable String chooseServerAlias(
+      String keyType, Principal @Nullable [] issuers, Socket socket) {
+    return null; // Netty uses engines
+  }
+
+  @Override
+  public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+    return new String[0];
+  }
+
+  @Override
+  public @Nullable String chooseClientAlias(
+      String[] keyTypes, Principal @Nullable [] issuers, Socket socket) {
+    return null;
+  }
+}

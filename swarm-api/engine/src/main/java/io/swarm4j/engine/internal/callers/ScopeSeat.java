@@ -1,0 +1,47 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.node.NewSecrets;
+import io.swarm4j.time.Time;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the routes get in place of their node when they serve a tenant: a manager that is no node of
+ * the swarm, and has the confined API of one scope and nothing else.
+ */
+public record ScopeSeat(Swarm swarm) implements NodeSeat {
+
+  @Override
+  public String hostname() {
+    return swarm.scope();
+  }
+
+  @Override
+  public Time time() {
+    return swarm.time();
+  }
+
+  @Override
+  public Standing standing() {
+    return Standing.ACTIVE;
+  }
+
+  @Override
+  public @Nullable Node self() {
+    return null;
+  }
+
+  @Override
+  public boolean isManager() {
+    return true;
+  }
+
+  @Override
+  public void update(long version, ClusterSpec settings, NewSecrets secrets) {
+    throw new PermissionDeniedException("the swarm's settings are closed to tenants");
+  }
+}

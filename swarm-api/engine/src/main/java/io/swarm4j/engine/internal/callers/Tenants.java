@@ -1,0 +1,147 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.Endpoint;
+import io.swarm4j.engine.internal.routes.EventHub;
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An endpoint for each scope that has called lately. One watch serves them all, so that a commit
+ * costs nothing in the scopes that it does not concern. Thread-safe.
+ */
+final class Tenants implements ChangeFeed.Listener, AutoCloseable {
+  private static final int MOST_OPEN = 256;
+  private static final Duration KEPT = Duration.ofHours(1);
+
+  private final Swarm operator;
+  private final Host whole;
+  private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
+  private AutoCloseable watch = () -> {};
+  private boolean closed;
+
+  Tenants(Swarm operator) {
+    this.operator = operator;
+    this.whole = Access.host(operator);
+    follow();
+  }
+
+  private synchronized void follow() {
+    if (!closed) {
+      watch = whole.watches().listen(whole.known().revision(), change -> true, this);
+    }
+  }
+
+  /**
+   * The tenant of a scope.
+   *
+   * @param id null for the default scope
+   * @throws io.swarm4j.model.NotFoundException if the scope has been removed
+   */
+  Tenant of(@Nullable ScopeId id) {
+    Swarm confined = id == null ? operator : operator.scopes().open(id);
+    return byScope.compute(
+        confined.scope(),
+        (name, known) -> {
+          Tenant tenant =
+              known != null && Objects.equals(known.id, id) ? known : new Tenant(confined, id);
+          tenant.used = confined.time().now();
+          return tenant;
+        });
+  }
+
+  @Override
+  public void changed(Commit commit, List<Change> changes) {
+    changes.stream()
+        .map(change -> change.latest().scope())
+        .distinct()
+        .map(byScope::get)
+        .filter(Objects::nonNull)
+        .forEach(tenant -> tenant.events.changed(commit, changes));
+  }
+
+  @Override
+  public void lost(long revision) {
+    follow();
+    byScope.values().forEach(tenant -> tenant.events.lost(revision));
+  }
+
+  /** Forgets the scopes that are gone or have not called for long; they hold only memory. */
+  void forgetUnused(Instant now) {
+    View view = whole.known();
+    for (String scope : byScope.keySet()) {
+      byScope.computeIfPresent(scope, (name, tenant) -> tenant.isUnused(view, now) ? null : tenant);
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    Closeables.quietly(watch);
+    byScope.values().forEach(tenant -> tenant.events.lost(0)); // which ends their streams
+    byScope.clear();
+  }
+
+  /** The endpoint of one scope, and how much its callers have open. */
+  static final class Tenant {
+    private final @Nullable ScopeId id;
+    private final Endpoint endpoint;
+    private final ChangeFeed.Listener events;
+    private final AtomicInteger open = new AtomicInteger();
+    private Instant used = Instant.MIN;
+
+    private Tenant(Swarm confined, @Nullable ScopeId id) {
+      EventHub hub = new EventHub(null);
+      this.id = id;
+      this.endpoint = new Endpoint(new ScopeSeat(confined), hub);
+      this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
+    }
+
+    Endpoint endpoint() {
+      return endpoint;
+    }
+
+    /**
+     * Refuses a request that would take more than the scope's share of the server.
+     *
+     * @throws ApiException 429
+     */
+    void requireRoom() {
+      if (open.get() >= MOST_OPEN) {
+        throw new ApiException(
+            429,
+            "this scope has "
+                + MOST_OPEN
+                + " requests and streams open at this manager; close some, and try again");
+      }
+    }
+
+    /** Counts a request or stream until the result is run, which has to happen once. */
+    Runnable opened() {
+      open.incrementAndGet();
+      return open::decrementAndGet;
+    }
+
+    private boolean isUnused(View view, Instant now) {
+      return (id != null && view.scope(id) == null)
+          || (open.get() == 0 && used.plus(KEPT).isBefore(now));
+    }
+  }
+}
