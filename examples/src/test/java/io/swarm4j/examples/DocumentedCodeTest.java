@@ -33,6 +33,7 @@ class DocumentedCodeTest {
               "README.md",
               "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects"),
           Map.entry("docs/availability.md", TESTS + "AvailabilityTest.java"),
+          Map.entry("docs/callers.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/cluster.md", "examples/projects/cluster"),
           Map.entry("docs/workers.md", "examples/projects/cluster"),
           Map.entry("docs/compose.md", TESTS + "ServerSnippets.java"),

@@ -11,10 +11,14 @@ import io.swarm4j.docker.EngineAddress;
 import io.swarm4j.docker.EngineRegistry;
 import io.swarm4j.docker.KernelDocker;
 import io.swarm4j.docker.RegistryCredentials;
+import io.swarm4j.engine.Caller;
+import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
+import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.TlsOptions;
 import io.swarm4j.micrometer.SwarmMetrics;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.ScopeRole;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -22,6 +26,9 @@ import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Code of the pages about servers, containers and tools. It needs engines, addresses and files that
@@ -114,5 +121,20 @@ final class ServerSnippets {
     TlsOptions tls = new TlsOptions(Path.of("server.pem"), Path.of("server.p8"), Path.of("ca.pem"));
     EngineApi api =
         EngineApi.of(swarm, "m1").tls(new InetSocketAddress("0.0.0.0", 2376), tls).start();
+  }
+
+  static void issuedCertificates(SwarmNode node) {
+    EngineApi api = EngineApi.of(NodeSeat.of(node)).tls(new InetSocketAddress(2376)).start();
+    ClientCertificates.of(node.swarm())
+        .issue(new Caller("ann", "acme", ScopeRole.DEPLOY), Duration.ofDays(90))
+        .writeTo(Path.of("ann"));
+  }
+
+  static void tokens(SwarmNode node, Path certificate, Path key, Map<String, Caller> sessions) {
+    EngineApi api =
+        EngineApi.of(NodeSeat.of(node))
+            .tls(new InetSocketAddress(2376), new TlsOptions(certificate, key, null))
+            .tokens(token -> Optional.ofNullable(sessions.get(token)))
+            .start();
   }
 }

@@ -220,8 +220,7 @@ class TlsCliTest {
     try (EngineApi mapped =
         EngineApi.of(fixture.swarm, "m1")
             .tls(
-                TenantFixture.ANY_PORT,
-                new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
+                TenantFixture.ANY_PORT, new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
             .certificates(
                 shown -> Optional.ofNullable(known.get(shown.getSubjectX500Principal().getName())))
             .start()) {
@@ -243,8 +242,7 @@ class TlsCliTest {
     try (EngineApi both =
         EngineApi.of(fixture.swarm, "m1")
             .tls(
-                TenantFixture.ANY_PORT,
-                new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
+                TenantFixture.ANY_PORT, new TlsOptions(pem("server"), pem("server.key"), pem("ca")))
             .tokens(token -> Optional.empty())
             .start()) {
       assertThat(ask(address(both), "127.0.0.1", "client", "GET /swarm", ""))
@@ -277,7 +275,8 @@ class TlsCliTest {
   }
 
   private static InetSocketAddress address(EngineApi served) {
-    return new InetSocketAddress(TenantFixture.ANY_PORT.getAddress(), URI.create(served.hosts().get(0)).getPort());
+    return new InetSocketAddress(
+        TenantFixture.ANY_PORT.getAddress(), URI.create(served.hosts().get(0)).getPort());
   }
 
   private static String hostname(String host, Path certificates) throws Exception {

@@ -171,6 +171,8 @@ public class NodeCommand implements Callable<Integer> {
               + " Docker's heartbeats).")
   private @Nullable Duration failover;
 
+  @Mixin private ApiOptions remote = new ApiOptions();
+
   @Mixin private MonitorOptions monitor = new MonitorOptions();
 
   @Option(
@@ -240,6 +242,7 @@ public class NodeCommand implements Callable<Integer> {
   /** Starts the node that the options describe, and closes it after {@code work}. */
   void run(WhileRunning work) throws Exception {
     monitor.check();
+    remote.check();
     if (engine != null) {
       EngineApi.check(engine);
     }
@@ -256,6 +259,7 @@ public class NodeCommand implements Callable<Integer> {
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);
+          AutoCloseable secured = remote.serve(seat, metrics, out);
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         metrics.follow();
         work.accept(node, signal);

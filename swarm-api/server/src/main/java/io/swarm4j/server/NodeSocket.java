@@ -13,6 +13,7 @@ import io.swarm4j.model.internal.Printable;
 import io.swarm4j.node.SwarmNode;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URLEncoder;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -79,7 +80,12 @@ final class NodeSocket {
     return ask(socket, method, "/swarm4j/" + path);
   }
 
-  /** The same for any socket, with an absolute path. */
+  /** A parameter of a query. */
+  static String parameter(String name, String value) {
+    return name + "=" + URLEncoder.encode(value, UTF_8);
+  }
+
+  /** Asks at any socket, with an absolute path. */
   static String ask(Path socket, String method, String path) {
     String request =
         method

@@ -1,0 +1,70 @@
+package io.swarm4j.server;
+
+import io.swarm4j.engine.EngineApi;
+import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.model.Check;
+import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Where a node serves the Engine API to clients with certificates. */
+final class ApiOptions {
+  @Option(
+      names = "--api",
+      paramLabel = "ADDR",
+      converter = MonitorOptions.Reader.class,
+      description =
+          "While this node is a manager, serves the Docker Engine API with TLS on an address such as"
+              + " 0.0.0.0:2376, to clients with a certificate from `swarm4j certificate issue`.")
+  private @Nullable InetSocketAddress address;
+
+  @Option(
+      names = "--api-names",
+      paramLabel = "NAME,...",
+      description =
+          "Host names and addresses at which clients reach --api, beside this node's name and"
+              + " addresses.")
+  private String names = "";
+
+  private List<String> names() {
+    return names.isBlank() ? List.of() : List.of(names.strip().split("[,\\s]+"));
+  }
+
+  /** Refuses what does not fit together. */
+  void check() {
+    Check check =
+        Check.of("options")
+            .that(address != null || names().isEmpty(), "--api-names", names, "none without --api")
+            .that(
+                address == null || !address.isUnresolved(),
+                "--api",
+                address,
+                "an address of this machine");
+    for (String name : names()) {
+      check.that(
+          name.matches("[-\\w.]+|[0-9a-fA-F]*:[0-9a-fA-F]*:[0-9a-fA-F:]*"),
+          "--api-names",
+          name,
+          "a host name or address, without a port");
+    }
+    check.orThrow();
+  }
+
+  /**
+   * Starts to serve, if it was asked for; its clients cannot use up the connections of the socket.
+   */
+  AutoCloseable serve(NodeSeat seat, Supplier<String> metrics, PrintStream out) {
+    if (address == null) {
+      return () -> {};
+    }
+    EngineApi.Builder builder = EngineApi.of(seat).tls(address).metrics(metrics);
+    builder.hostName(seat.hostname());
+    names().forEach(builder::hostName);
+    EngineApi api = builder.start();
+    out.println("API with TLS: " + api.hosts().get(0));
+    return api;
+  }
+}

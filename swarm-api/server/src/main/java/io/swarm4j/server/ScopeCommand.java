@@ -1,0 +1,75 @@
+package io.swarm4j.server;
+
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+
+/** Creates, lists, changes and removes the scopes of tenants. */
+@Command(
+    name = "scope",
+    scope = ScopeType.INHERIT,
+    mixinStandardHelpOptions = true,
+    versionProvider = Version.class,
+    description = "Manages scopes, which separate tenants.")
+final class ScopeCommand {
+
+  /** A scope, and limits of its quota. */
+  static final class Limits {
+    @Parameters(paramLabel = "NAME", description = "The scope: lower-case letters, digits or '-'.")
+    private String name = "";
+
+    @Option(
+        names = "--quota",
+        paramLabel = "RESOURCE=AMOUNT",
+        split = ",",
+        description =
+            "Limits such as cpu=2,memory=4g,tasks=20; also services, ports, networks, secrets,"
+                + " configs and volumes. The amount `unlimited` lifts one.")
+    private List<String> quota = new ArrayList<>();
+
+    String query() {
+      StringBuilder query = new StringBuilder(NodeSocket.parameter("name", name));
+      quota.forEach(limit -> query.append('&').append(NodeSocket.parameter("quota", limit)));
+      return query.toString();
+    }
+  }
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  private CommandSpec spec;
+
+  @Command(name = "create", description = "Creates a scope.")
+  void create(@Mixin NodeSocket node, @Mixin Limits limits) {
+    print(node.ask("POST", "scopes/create?" + limits.query()));
+  }
+
+  @Command(name = "ls", description = "Lists the scopes with their quotas.")
+  void list(@Mixin NodeSocket node) {
+    print(node.ask("GET", "scopes"));
+  }
+
+  @Command(name = "update", description = "Changes limits of a scope's quota; the others stay.")
+  void update(@Mixin NodeSocket node, @Mixin Limits limits) {
+    print(node.ask("POST", "scopes/update?" + limits.query()));
+  }
+
+  @Command(
+      name = "rm",
+      description =
+          "Removes a scope with its services, networks, secrets, configs and certificates.")
+  void remove(
+      @Mixin NodeSocket node,
+      @Parameters(paramLabel = "NAME", description = "The scope.") String name) {
+    print(node.ask("POST", "scopes/remove?" + NodeSocket.parameter("name", name)));
+  }
+
+  private void print(String text) {
+    spec.commandLine().getOut().println(text);
+  }
+}
