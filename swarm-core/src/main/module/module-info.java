@@ -17,6 +17,9 @@ module io.swarm4j.core {
   exports io.swarm4j.time;
   exports io.swarm4j.agent.internal to
       io.swarm4j,
+      io.swarm4j.docker,
+      io.swarm4j.network,
+      io.swarm4j.node,
       io.swarm4j.process,
       io.swarm4j.programs;
   exports io.swarm4j.agent.protocol to

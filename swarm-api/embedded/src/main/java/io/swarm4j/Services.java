@@ -4,9 +4,12 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageReport;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -261,4 +264,32 @@ public interface Services {
    * @return ends the reading
    */
   AutoCloseable logs(String service, LogQuery query, LogReceiver receiver);
+
+  /**
+   * What a service uses, and has used with all tasks that it ever had. Nodes that do not answer
+   * within two seconds are named as missing.
+   *
+   * @throws io.swarm4j.model.UnavailableException if no manager leads
+   */
+  default UsageReport usage(String service) {
+    throw new UnsupportedOperationException("usage");
+  }
+
+  /** Asynchronous version of {@link #usage}. */
+  default CompletionStage<UsageReport> usageAsync(String service) {
+    throw new UnsupportedOperationException("usageAsync");
+  }
+
+  /**
+   * Opens a TCP connection to a ready task of a service, on any node. The port need not be
+   * published, and the service needs no network. Tasks take turns; if one does not accept, the next
+   * is tried. The bytes pass the leader, so the connection is reset when another manager leads.
+   *
+   * @param port the port on which the tasks listen
+   * @return a connected socket without a channel; of its options, only the timeout has an effect
+   * @throws java.net.ConnectException if no task is ready or none accepts, with the reasons
+   */
+  default Socket connect(String service, int port) throws IOException {
+    throw new UnsupportedOperationException("connect");
+  }
 }

@@ -25,6 +25,7 @@ import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.internal.api.TasksApi;
 import io.swarm4j.internal.api.TransactCall;
+import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.api.VolumesApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.internal.history.HistoryApi;
@@ -36,6 +37,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Subnet;
+import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
@@ -239,6 +241,19 @@ public final class Swarm implements AutoCloseable {
 
   public Stacks stacks() {
     return new StacksApi(own);
+  }
+
+  /**
+   * What the tasks of this scope use and have used, with those of removed services. The swarm that
+   * you started reports on all scopes. See {@link Services#usage}.
+   */
+  public UsageReport usage() {
+    return engine.join(usageAsync());
+  }
+
+  /** Asynchronous version of {@link #usage}. */
+  public CompletionStage<UsageReport> usageAsync() {
+    return new UsageApi(engine).ofScope(engine.equals(own) ? scope() : null);
   }
 
   /**

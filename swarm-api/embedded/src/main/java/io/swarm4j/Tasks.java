@@ -4,6 +4,7 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -97,4 +98,14 @@ public interface Tasks {
    * @param stdin whether to pass on input
    */
   Interaction attach(String task, String actor, boolean stdin, ExecStreams streams);
+
+  /** What a task uses, or has used if it has ended; see {@link Services#usage}. */
+  default UsageReport usage(String task) {
+    throw new UnsupportedOperationException("usage");
+  }
+
+  /** Asynchronous version of {@link #usage}. */
+  default CompletionStage<UsageReport> usageAsync(String task) {
+    throw new UnsupportedOperationException("usageAsync");
+  }
 }

@@ -58,6 +58,9 @@ class ScopeWalkTest {
     confined(Services.class, "apply await awaitConverged create explain get health image list");
     confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
     confined(Tasks.class, "attach exec explain get kill list logs signal stop");
+    confined(Swarm.class, "usage");
+    confined(Services.class, "connect usage");
+    confined(Tasks.class, "usage");
     confined(Jobs.class, "await call cancel next result run runs");
     confined(Stacks.class, "await awaitConverged deploy deployText list logs remove services");
     confined(Stacks.class, "tasks warnings");

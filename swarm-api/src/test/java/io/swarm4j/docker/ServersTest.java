@@ -1,5 +1,6 @@
 package io.swarm4j.docker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,8 +25,11 @@ import io.swarm4j.testing.DockerCli;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
+import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
@@ -56,7 +60,7 @@ class ServersTest {
 
   @Test
   @Feature({"C18", "H01", "H02", "K04"})
-  void servicesOfSeveralServersFindEachOtherAndAnswerOnEach() {
+  void servicesOfSeveralServersFindEachOtherAndAnswerOnEach() throws IOException {
     try (SwarmNode one = server("one").runtime(HostRuntimes.on(HOSTS.host(0))).start();
         SwarmNode two = server("two").runtime(HostRuntimes.on(HOSTS.host(1))).start();
         SwarmNode other = server("other").start()) {
@@ -77,6 +81,18 @@ class ServersTest {
       one.swarm().services().scale("web", 3);
       assertThat(one.swarm().services().await("web", LONG).isConverged()).isTrue();
       answersEverywhere("web-1", "web-2", "web-3");
+
+      long before = one.swarm().services().usage("web").total().connections();
+      List<String> pages = new ArrayList<>();
+      for (int i = 0; i < 3; i++) {
+        try (Socket socket = one.swarm().services().connect("web", 80)) {
+          socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+          String answer = new String(socket.getInputStream().readAllBytes(), UTF_8).strip();
+          pages.add(answer.substring(answer.lastIndexOf('\n') + 1));
+        }
+      }
+      assertThat(pages).containsExactlyInAnyOrder("web-1", "web-2", "web-3");
+      assertThat(one.swarm().services().usage("web").total().connections()).isEqualTo(before + 3);
     }
   }
 

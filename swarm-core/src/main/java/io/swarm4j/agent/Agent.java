@@ -1,5 +1,7 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.BalancedConnections;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
@@ -74,7 +76,9 @@ public final class Agent implements AutoCloseable {
   private final Chance chance;
   private final Managers managers;
   private final NameResolver names;
+  private final NodeMeter meter;
   private final OwnStreams ownStreams;
+  private final List<Sample> unreportedUsage = new ArrayList<>();
   private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
   private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
   private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
@@ -132,7 +136,8 @@ public final class Agent implements AutoCloseable {
     this.chance = chance;
     this.managers = managers;
     this.names = names;
-    this.ownStreams = new OwnStreams(loop, this::container);
+    this.meter = new NodeMeter(loop, this::container);
+    this.ownStreams = new OwnStreams(loop, this::container, meter);
   }
 
   /** Tells what this agent knows from now on; before {@link #start}. */
@@ -147,6 +152,16 @@ public final class Agent implements AutoCloseable {
    */
   public void watchLeaseOn(Loop watchdog) {
     lease.watchOn(watchdog);
+  }
+
+  /** For this library: reports the connections of a balancer, too; before {@link #start}. */
+  public void countConnectionsOf(BalancedConnections balancer) {
+    meter.countAlso(balancer);
+  }
+
+  /** For this library: whether usage is in use, so that a new leader waits for it. Any thread. */
+  public boolean keepsUsage() {
+    return meter.wasAsked();
   }
 
   /** Ways into this node's own tasks, which need no manager. Any thread. */
@@ -303,7 +318,8 @@ public final class Agent implements AutoCloseable {
     asked = loop.now();
     List<TaskId> live =
         runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
-    return new ToManager.Register(node, described, address, new ToManager.Inventory(live));
+    return new ToManager.Register(
+        node, described, address, new ToManager.Inventory(live), meter.remembered());
   }
 
   private void lost(long which, String why) {
@@ -452,7 +468,8 @@ public final class Agent implements AutoCloseable {
     renewLease(registered.failover(), registered.unconfirmed(), asked);
     unansweredRegistrations = 0;
     session = registered.session();
-    streams = new TaskStreams(loop, session, this::container, Objects.requireNonNull(link)::send);
+    streams =
+        new TaskStreams(loop, session, this::container, meter, Objects.requireNonNull(link)::send);
     expectedSequence = 0;
     backoff = Duration.ZERO;
     unansweredBeats = 0;
@@ -508,6 +525,8 @@ public final class Agent implements AutoCloseable {
     repeatReport(open);
     planBeat(timing == null ? UNANSWERED_BEAT : timing.heartbeat());
     describe();
+    unreportedUsage.addAll(meter.ofWithdrawn());
+    planReport();
   }
 
   /** A report that was not heard for a whole beat may be lost; to hear it twice does no harm. */
@@ -593,7 +612,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private boolean hasNews() {
-    return describedAnew || !unreported.isEmpty();
+    return describedAnew || !unreported.isEmpty() || !unreportedUsage.isEmpty();
   }
 
   private void report() {
@@ -603,11 +622,18 @@ public final class Agent implements AutoCloseable {
       return;
     }
     List<TaskReport> reports = new ArrayList<>(unreported.size());
-    unreported.forEach((id, status) -> reports.add(new TaskReport(id, status)));
+    unreported.forEach(
+        (id, status) -> {
+          reports.add(new TaskReport(id, status));
+          if (status.state().isTerminal()) {
+            unreportedUsage.addAll(meter.ofEnded(id));
+          }
+        });
     unreported.clear();
     NodeDescription news = describedAnew ? described : null;
     describedAnew = false;
-    unheard = new ToManager.Report(session, ++reportSequence, reports, news);
+    unheard = new ToManager.Report(session, ++reportSequence, reports, news, unreportedUsage);
+    unreportedUsage.clear();
     unheardForABeat = false;
     open.send(unheard);
   }
@@ -682,7 +708,7 @@ public final class Agent implements AutoCloseable {
             handOver(limit, done);
             return;
           }
-          ShutdownReport report = new ShutdownReport(node, loop, managers, hasSession());
+          ShutdownReport report = new ShutdownReport(node, loop, managers, meter, hasSession());
           if (unheard != null) {
             unheard.tasks().forEach(task -> report.add(task.task(), task.status()));
           }

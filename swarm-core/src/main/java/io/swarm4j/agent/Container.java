@@ -177,7 +177,7 @@ public interface Container {
     return unsupported("sends no signals");
   }
 
-  private static CompletionStage<Void> unsupported(String what) {
+  private static <T> CompletionStage<T> unsupported(String what) {
     String text = "this runtime " + what;
     return CompletableFuture.failedFuture(new TaskFailure(new Reason.StartFailed(text), text));
   }
@@ -192,8 +192,25 @@ public interface Container {
     return CompletableFuture.failedFuture(new TaskFailure(new Reason.StartFailed(text), text));
   }
 
-  /** What it uses now. */
+  /**
+   * Opens a TCP connection to a port of the running task, and completes once the task has accepted
+   * it. The input of {@code streams} is sent and then closed; what the task sends goes to the first
+   * output, which is closed at its end. The result exits when both directions have ended.
+   */
+  default CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    return unsupported("opens no connections to tasks");
+  }
+
+  /**
+   * What it uses now. Once it has ended, the stage is complete at once, with the last cumulative
+   * figures.
+   */
   CompletionStage<Usage> usage();
+
+  /** Whether {@link #usage} has its connections; otherwise balancers and its node count them. */
+  default boolean countsConnections() {
+    return false;
+  }
 
   /**
    * How it ended.
@@ -235,6 +252,15 @@ public interface Container {
    * @param cpuNanos CPU time used so far, in nanoseconds
    * @param memoryBytes memory in use
    * @param processes processes or threads
+   * @param openConnections connections from clients that are open; see {@link #countsConnections}
+   * @param connections connections from clients so far
    */
-  record Usage(long cpuNanos, long memoryBytes, long processes) {}
+  record Usage(
+      long cpuNanos, long memoryBytes, long processes, long openConnections, long connections) {
+
+    /** Of a task whose runtime does not count connections. */
+    public Usage(long cpuNanos, long memoryBytes, long processes) {
+      this(cpuNanos, memoryBytes, processes, 0, 0);
+    }
+  }
 }

@@ -28,9 +28,9 @@ final class OwnStreams implements NodeStreams {
   private final Map<Long, Consumer<FromTask>> receivers = new HashMap<>(); // of the loop alone
   private final AtomicLong last = new AtomicLong();
 
-  OwnStreams(Loop loop, Function<TaskId, @Nullable Container> containers) {
+  OwnStreams(Loop loop, Function<TaskId, @Nullable Container> containers, NodeMeter meter) {
     this.loop = loop;
-    this.streams = new TaskStreams(loop, NO_SESSION, containers, this::hear);
+    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, this::hear);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToManager.TaskReport;
@@ -40,6 +41,7 @@ final class ShutdownReport {
   private final NodeId node;
   private final Loop loop;
   private final Managers managers;
+  private final NodeMeter meter;
   private final List<TaskReport> unheard = new ArrayList<>();
   private Managers.@Nullable Link link;
   private long attempt;
@@ -52,7 +54,8 @@ final class ShutdownReport {
    *
    * @param connected whether the node had a session until now; otherwise nothing is sent
    */
-  ShutdownReport(NodeId node, Loop loop, Managers managers, boolean connected) {
+  ShutdownReport(NodeId node, Loop loop, Managers managers, NodeMeter meter, boolean connected) {
+    this.meter = meter;
     this.node = node;
     this.loop = loop;
     this.managers = managers;
@@ -103,7 +106,9 @@ final class ShutdownReport {
           managers.connect(
               answer -> loop.execute(() -> answered(mine, isConfirmation(answer) ? count : 0)),
               () -> loop.execute(() -> answered(mine, 0)));
-      link.send(new ToManager.Unfit(node, WHY, unheard));
+      List<Sample> usage = new ArrayList<>(meter.ofWithdrawn());
+      unheard.forEach(ended -> usage.addAll(meter.ofEnded(ended.task())));
+      link.send(new ToManager.Unfit(node, WHY, unheard, usage));
     } catch (RuntimeException unreachable) {
       LOG.debug("node {}: no manager hears which tasks have ended", node, unreachable);
       answered(mine, 0);

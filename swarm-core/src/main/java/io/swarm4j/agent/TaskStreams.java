@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.internal.UsageRequest;
 import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.FromTask.Cause;
 import io.swarm4j.agent.protocol.FromTask.End;
@@ -27,6 +28,7 @@ final class TaskStreams {
   private final Loop loop;
   private final long session;
   private final Function<TaskId, @Nullable Container> containers;
+  private final NodeMeter meter;
   private final Consumer<ToManager.StreamPart> out;
   private final Map<Long, OpenStream> open = new LinkedHashMap<>();
 
@@ -39,7 +41,9 @@ final class TaskStreams {
       Loop loop,
       long session,
       Function<TaskId, @Nullable Container> containers,
+      NodeMeter meter,
       Consumer<ToManager.StreamPart> out) {
+    this.meter = meter;
     this.loop = loop;
     this.session = session;
     this.containers = containers;
@@ -49,7 +53,9 @@ final class TaskStreams {
   void hear(long id, ToTask part) {
     OpenStream stream = open.get(id);
     if (part instanceof ToTask.Open begin) {
-      open(id, begin);
+      if (stream == null) { // else the message has come twice
+        open(id, begin);
+      }
     } else if (stream == null) {
       return; // it is over, which the manager will learn or has just decided
     } else if (part instanceof ToTask.Cancel) {
@@ -62,6 +68,10 @@ final class TaskStreams {
 
   private void open(long id, ToTask.Open begin) {
     TaskRequest request = begin.request();
+    if (request instanceof TaskRequest.Meter usage) {
+      meter(id, usage.request());
+      return;
+    }
     Container container = containers.apply(request.task());
     if (container == null) {
       String text = "the node has nothing of task " + request.task() + " yet, or no longer";
@@ -83,6 +93,8 @@ final class TaskStreams {
     } else if (request instanceof TaskRequest.Attach attach) {
       stream =
           new InteractiveStream(loop, begin.credit(), sender, attach.stdin(), container::attach);
+    } else if (request instanceof TaskRequest.Connect connect) {
+      stream = new ConnectionStream(loop, begin.credit(), sender, connect.port(), meter);
     } else if (request instanceof TaskRequest.Stop stop) {
       container.stop(stop.grace()).whenComplete((done, failure) -> finished(id, failure));
       return;
@@ -93,6 +105,22 @@ final class TaskStreams {
     }
     open.put(id, stream);
     stream.start(container);
+  }
+
+  private void meter(long id, UsageRequest request) {
+    if (request instanceof UsageRequest.Measure measure) {
+      meter.measure(
+          measure.tasks(),
+          measured -> {
+            send(id, measured);
+            send(id, new End(new Outcome.Done()));
+          });
+    } else if (request instanceof UsageRequest.Remember remember) {
+      meter.remember(remember.totals());
+      send(id, new End(new Outcome.Done()));
+    } else {
+      send(id, new End(new Outcome.Failed(Cause.REFUSED, "only a manager tells usage")));
+    }
   }
 
   private static Interaction run(Container container, ExecSpec spec, ExecStreams streams) {

@@ -1,11 +1,16 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.agent.internal.UsageRequest;
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
@@ -36,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +81,10 @@ public final class Dispatcher implements Reconciler {
   private final Set<TaskId> withdrawing = new LinkedHashSet<>();
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final StreamSwitch streams = new StreamSwitch();
+  private final TaskConnections connections;
+  private final UsageLedger ledger = new UsageLedger();
   private final Leases leases;
+  private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
   private long lastSession;
@@ -85,6 +94,7 @@ public final class Dispatcher implements Reconciler {
     this.store = store;
     this.loop = loop;
     this.gate = gate;
+    this.connections = new TaskConnections(store, loop, streams);
     this.leases = new Leases(loop, this::leaseExpired);
     store.onCommit(this::committed);
   }
@@ -96,7 +106,40 @@ public final class Dispatcher implements Reconciler {
 
   /** Streams to the tasks of the nodes that have a session with this manager. Any thread. */
   public NodeStreams streams() {
-    return streams;
+    return (node, request, credit, receiver) -> {
+      if (request instanceof TaskRequest.Connect connect) {
+        return connections.open(node, connect, credit, receiver);
+      } else if (request instanceof TaskRequest.Meter meter
+          && meter.request() instanceof UsageRequest.Sum query) {
+        loop.execute(() -> sum(query, receiver));
+        return part -> {};
+      }
+      return streams.open(node, request, credit, receiver);
+    };
+  }
+
+  private void sum(UsageRequest.Sum query, Consumer<FromTask> receiver) {
+    ControlLoop writes = controlLoop;
+    UsageHandover present = handover;
+    if (control == null || writes == null || present == null) {
+      receiver.accept(StreamSwitch.end(NOT_LEADING + "; try again"));
+      return;
+    }
+    present
+        .received()
+        .thenCompose(
+            done ->
+                new UsageSurvey(query, loop, writes, streams, ledger, present).run(store.view()))
+        .whenComplete(
+            (report, failure) -> {
+              if (failure == null) {
+                receiver.accept(new FromTask.Summed(report));
+                receiver.accept(new FromTask.End(new FromTask.Outcome.Done()));
+              } else {
+                Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+                receiver.accept(StreamSwitch.end(String.valueOf(cause.getMessage())));
+              }
+            });
   }
 
   /** One end of a connection with a node. */
@@ -237,6 +280,7 @@ public final class Dispatcher implements Reconciler {
             tx -> {
               markUnfit(tx, unfit.node(), unfit.why());
               StatusMerge.apply(tx, unfit.node(), unfit.ended());
+              ledger.take(tx, unfit.node(), unfit.usage(), true);
             })
         .whenComplete(
             (done, failure) ->
@@ -296,7 +340,7 @@ public final class Dispatcher implements Reconciler {
     return false;
   }
 
-  private static boolean markReady(Transaction tx, ToManager.Register register) {
+  private boolean markReady(Transaction tx, ToManager.Register register) {
     Node node = tx.node(register.node());
     if (node == null) {
       return false;
@@ -311,6 +355,9 @@ public final class Dispatcher implements Reconciler {
     }
     if (register.inventory() != null) {
       StatusMerge.markMissing(tx, node, register.inventory());
+    }
+    if (node.role() == NodeRole.MANAGER) {
+      ledger.take(tx, null, register.remembered(), true);
     }
     return true;
   }
@@ -473,11 +520,14 @@ public final class Dispatcher implements Reconciler {
     if (writes == null || registering.containsKey(session.node)) {
       return; // the next session, which may be of another life of the node, reports all again
     }
+    List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
+    session.lastReport = Math.max(session.lastReport, report.sequence());
     writes
         .offer(
             tx -> {
               describe(tx, session.node, report.description());
               StatusMerge.apply(tx, session.node, report.tasks());
+              ledger.take(tx, session.node, usage, true);
             })
         .whenComplete(
             (done, failure) -> {
@@ -591,7 +641,9 @@ public final class Dispatcher implements Reconciler {
     if (withdrawing.contains(task.id())) {
       return true;
     }
-    CompletionStage<Void> withdrawn = gate.withdrawn(task, revision);
+    CompletionStage<Void> withdrawn =
+        CompletableFuture.allOf(
+            gate.withdrawn(task, revision).toCompletableFuture(), connections.drained(task.id()));
     if (withdrawn.toCompletableFuture().isDone()) {
       return false;
     }
@@ -614,6 +666,8 @@ public final class Dispatcher implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
+    ledger.begin(newControl, tx);
     for (Node node : tx.nodes()) {
       if (!node.status().isLeaseExpired()) {
         leases.renew(node.id(), FailoverTiming.of(tx.cluster().spec()));
@@ -662,11 +716,13 @@ public final class Dispatcher implements Reconciler {
       }
     }
     markUnknown(tx);
+    ledger.reconcile(changes, tx);
   }
 
   @Override
   public void end() {
     control = null;
+    ledger.end();
     for (Session session : sessions.values()) {
       session.expiry.cancel();
       streams.closed(session, "the manager no longer leads the swarm");

@@ -30,6 +30,9 @@ final class Session {
   /** Whether the node has said that it is ending its tasks. */
   boolean closing;
 
+  /** The number of the last report that was taken; a node repeats reports. */
+  long lastReport;
+
   Timer expiry = Timer.NONE;
 
   Session(long id, NodeId node, Consumer<ToNode> out, Instant now) {

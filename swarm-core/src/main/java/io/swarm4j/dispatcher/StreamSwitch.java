@@ -42,7 +42,7 @@ final class StreamSwitch implements NodeStreams {
     }
   }
 
-  private static FromTask.End end(String text) {
+  static FromTask.End end(String text) {
     return new FromTask.End(new Outcome.Failed(Cause.NODE_UNREACHABLE, text));
   }
 

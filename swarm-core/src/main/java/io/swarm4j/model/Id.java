@@ -15,6 +15,7 @@ public sealed interface Id extends Comparable<Id>
         SecretId,
         ServiceId,
         TaskId,
+        UsageAccountId,
         VolumeId {
 
   /** The upper 64 bits. */

@@ -2,7 +2,17 @@ package io.swarm4j.model;
 
 /** An object of the replicated state. */
 public sealed interface StoreObject
-    permits Cluster, Config, Network, Node, Scope, Secret, Service, StoredRecord, Task, Volume {
+    permits Cluster,
+        Config,
+        Network,
+        Node,
+        Scope,
+        Secret,
+        Service,
+        StoredRecord,
+        Task,
+        UsageAccount,
+        Volume {
 
   /** Its identity, unique over all objects. */
   Id id();

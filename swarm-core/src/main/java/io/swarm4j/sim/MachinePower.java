@@ -78,7 +78,8 @@ final class MachinePower {
                   if (machine.agent != null) {
                     machine.agent.leaderElected(term);
                   }
-                }));
+                },
+                () -> machine.agent != null && machine.agent.keepsUsage()));
     manager.open();
   }
 

@@ -16,6 +16,8 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Timer;
+import java.io.IOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -52,6 +54,10 @@ final class SimulatedContainer implements Container {
   private Timer ownEnd = Timer.NONE;
   private Timer forcedEnd = Timer.NONE;
   private boolean unhealthy;
+  private final long memoryBytes;
+  private double cores;
+  private long cpuNanos;
+  private @Nullable Instant countedUntil;
   private @Nullable List<TaskFile> replaced;
 
   SimulatedContainer(SimulatedRuntime runtime, TaskContext context, SimulatedImage behaviour) {
@@ -59,6 +65,16 @@ final class SimulatedContainer implements Container {
     this.context = context;
     this.behaviour = behaviour;
     this.listenDelay = listenDelay(context);
+    this.cores = amount(context, SimulatedImage.CPU);
+    this.memoryBytes = (long) amount(context, SimulatedImage.MEMORY);
+  }
+
+  private static double amount(TaskContext context, String variable) {
+    String text = context.service().task().container().env().get(variable);
+    if (text != null && !text.matches("\\d+(\\.\\d+)?")) {
+      throw new IllegalArgumentException(variable + " must be a number such as 2, but is " + text);
+    }
+    return text == null ? 0 : Double.parseDouble(text);
   }
 
   private static @Nullable Duration listenDelay(TaskContext context) {
@@ -228,6 +244,7 @@ final class SimulatedContainer implements Container {
     }
     ownEnd.cancel();
     forcedEnd.cancel();
+    countCpu();
     exit = new Exit(code, false, message);
     if (ended != null) {
       ended.complete(exit);
@@ -352,8 +369,40 @@ final class SimulatedContainer implements Container {
     return DONE;
   }
 
+  /** It accepts on every port once it listens, sends nothing, and waits for the client's close. */
+  @Override
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    if (!isRunning() || awaitedPorts().contains(port)) {
+      return CompletableFuture.failedFuture(new ConnectException("Connection refused"));
+    }
+    try {
+      streams.stdin().close();
+      streams.stdout().close();
+    } catch (IOException broken) {
+      return CompletableFuture.failedFuture(broken);
+    }
+    CompletableFuture<Integer> closed = new CompletableFuture<>();
+    return CompletableFuture.completedFuture(Interaction.of(closed, () -> closed.complete(0)));
+  }
+
+  void setCpu(double newCores) {
+    countCpu();
+    cores = newCores;
+  }
+
+  private void countCpu() {
+    Instant since = countedUntil != null ? countedUntil : startedAt;
+    if (since != null && isRunning()) {
+      Instant now = runtime.loop().now();
+      cpuNanos += Math.round(cores * Duration.between(since, now).toNanos());
+      countedUntil = now;
+    }
+  }
+
   @Override
   public CompletionStage<Usage> usage() {
-    return CompletableFuture.completedFuture(new Usage(0, 0, isRunning() ? 1 : 0));
+    countCpu();
+    return CompletableFuture.completedFuture(
+        isRunning() ? new Usage(cpuNanos, memoryBytes, 1) : new Usage(cpuNanos, 0, 0));
   }
 }

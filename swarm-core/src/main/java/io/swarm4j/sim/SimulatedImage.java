@@ -43,6 +43,12 @@ public record SimulatedImage(
    */
   public static final String LISTEN_DELAY = "SIMULATED_LISTEN_DELAY";
 
+  /** The variable with the cores that a simulated task keeps busy, such as {@code 0.5}. */
+  public static final String CPU = "SIMULATED_CPU";
+
+  /** The variable with the bytes of memory that a simulated task uses. */
+  public static final String MEMORY = "SIMULATED_MEMORY";
+
   public SimulatedImage {
     Check.of("SimulatedImage")
         .duration(prepareDelay, "prepareDelay")

@@ -251,4 +251,15 @@ public final class SimulatedRuntime implements Runtime {
           List.copyOf(containers.values()).forEach(SimulatedContainer::remove);
         });
   }
+
+  /** Has a task keep so many cores busy from now on, whatever {@link SimulatedImage#CPU} says. */
+  public void setCpu(TaskId task, double cores) {
+    if (!(cores >= 0)) {
+      throw new IllegalArgumentException("cores must be 0 or more, but is " + cores);
+    }
+    SimulatedContainer container = containers.get(task);
+    if (container != null) {
+      container.setCpu(cores);
+    }
+  }
 }

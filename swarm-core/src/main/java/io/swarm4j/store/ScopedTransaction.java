@@ -22,6 +22,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
@@ -138,6 +140,16 @@ record ScopedTransaction(StoreTransaction whole, Confinement rule) implements Tr
   @Override
   public @Nullable Config config(ConfigId id) {
     return rule.own(whole.config(id));
+  }
+
+  @Override
+  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
+    return rule.own(whole.usageAccount(id));
+  }
+
+  @Override
+  public List<UsageAccount> usageAccounts() {
+    return owned(UsageAccount.class, whole::usageAccounts);
   }
 
   @Override

@@ -21,6 +21,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import java.time.Duration;
@@ -125,6 +127,8 @@ public interface State {
       return secret(secret);
     } else if (id instanceof ConfigId config) {
       return config(config);
+    } else if (id instanceof UsageAccountId account) {
+      return usageAccount(account);
     } else if (id instanceof VolumeId volume) {
       return volume(volume);
     } else if (id instanceof RecordId record) {
@@ -156,6 +160,16 @@ public interface State {
   List<Secret> secrets();
 
   List<Config> configs();
+
+  /** For this library: stored usage, which lags behind what {@code Swarm.usage} tells. */
+  default @Nullable UsageAccount usageAccount(UsageAccountId id) {
+    return null;
+  }
+
+  /** For this library: all of {@link #usageAccount}. */
+  default List<UsageAccount> usageAccounts() {
+    return List.of();
+  }
 
   /** All volumes; empty below feature level 3. */
   default List<Volume> volumes() {

@@ -25,6 +25,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
@@ -75,6 +77,7 @@ public final class StoreTransaction implements Transaction {
   private ScopeTable scopes;
   private RecordTable records;
   private PersistentMap<Name, Id> names;
+  private PersistentMap<UsageAccountId, UsageAccount> usage;
   private @Nullable Meta lastMeta;
   private boolean deleted;
   private boolean touchedAgain;
@@ -106,6 +109,7 @@ public final class StoreTransaction implements Transaction {
     this.scopes = base.scopes();
     this.records = base.records();
     this.names = base.names();
+    this.usage = base.usage();
   }
 
   /** The state that consists of the given objects as they stand. */
@@ -240,6 +244,8 @@ public final class StoreTransaction implements Transaction {
       indexService(service, (Service) before);
     } else if (object instanceof Node node) {
       nodes = nodes.put(node.id(), node);
+    } else if (object instanceof UsageAccount account) {
+      usage = usage.put(account.id(), account);
     } else if (object instanceof Network network) {
       networks = networks.put(network.id(), network);
       names = names.put(Name.of(network.scope(), Name.Kind.NETWORK, network.name()), network.id());
@@ -296,6 +302,8 @@ public final class StoreTransaction implements Transaction {
       forget(Name.Kind.SERVICE, service.name(), service);
     } else if (id instanceof NodeId node) {
       nodes = nodes.remove(node);
+    } else if (id instanceof UsageAccountId account) {
+      usage = usage.remove(account);
     } else if (before instanceof Network network) {
       networks = networks.remove(network.id());
       forget(Name.Kind.NETWORK, network.name(), network);
@@ -433,6 +441,7 @@ public final class StoreTransaction implements Transaction {
     return cluster == base.cluster()
         && services == base.services()
         && nodes == base.nodes()
+        && usage == base.usage()
         && networks == base.networks()
         && secrets == base.secrets()
         && configs == base.configs()
@@ -474,6 +483,7 @@ public final class StoreTransaction implements Transaction {
             frozen.slots(),
             frozen.onNode(),
             names,
+            usage,
             chronicle));
   }
 
@@ -501,6 +511,7 @@ public final class StoreTransaction implements Transaction {
     scopes = to.scopes();
     records = to.records();
     names = to.names();
+    usage = to.usage();
     journal.subList(savepoint.journalSize, journal.size()).clear();
     requests.subList(savepoint.requestCount, requests.size()).clear();
     authors.subList(savepoint.authorCount, authors.size()).clear();
@@ -696,6 +707,16 @@ public final class StoreTransaction implements Transaction {
   /** The records that objects name as their owners; some may be gone. */
   public Iterable<RecordId> owners() {
     return records.owned().keys();
+  }
+
+  @Override
+  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
+    return usage.get(id);
+  }
+
+  @Override
+  public List<UsageAccount> usageAccounts() {
+    return listed(usage);
   }
 
   @Override

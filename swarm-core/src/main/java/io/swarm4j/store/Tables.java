@@ -18,6 +18,8 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.store.history.Chronicle;
 import java.util.List;
 
@@ -44,6 +46,7 @@ record Tables(
     PersistentMap<ServiceId, PersistentMap<SlotKey, List<TaskId>>> slots,
     PersistentMap<NodeId, PersistentSet<TaskId>> onNode,
     PersistentMap<Name, Id> names,
+    PersistentMap<UsageAccountId, UsageAccount> usage,
     Chronicle chronicle) {
 
   static final Tables EMPTY =
@@ -59,6 +62,7 @@ record Tables(
           VolumeTable.EMPTY,
           ScopeTable.EMPTY,
           RecordTable.EMPTY,
+          PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
@@ -81,6 +85,7 @@ record Tables(
         slots,
         onNode,
         names,
+        usage,
         newChronicle);
   }
 
@@ -101,6 +106,7 @@ record Tables(
         slots,
         onNode,
         names,
+        PersistentMap.empty(),
         chronicle);
   }
 

@@ -20,6 +20,8 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
@@ -121,6 +123,7 @@ public final class View implements State {
     all.addAll(owned(StoredRecord.class, tables.records().byId()));
     all.addAll(services());
     all.addAll(tasks());
+    all.addAll(usageAccounts());
     return all;
   }
 
@@ -175,6 +178,7 @@ public final class View implements State {
                 none.slots(),
                 none.onNode(),
                 none.names(),
+                none.usage(),
                 none.chronicle())));
   }
 
@@ -275,6 +279,16 @@ public final class View implements State {
   @Override
   public List<Scope> scopes() {
     return rule.scopes(tables.scopes());
+  }
+
+  @Override
+  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
+    return rule.own(tables.usage().get(id));
+  }
+
+  @Override
+  public List<UsageAccount> usageAccounts() {
+    return owned(UsageAccount.class, tables.usage());
   }
 
   @Override

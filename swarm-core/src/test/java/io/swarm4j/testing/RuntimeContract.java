@@ -9,6 +9,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
+import io.swarm4j.agent.InputPipe;
 import io.swarm4j.agent.LogOptions;
 import io.swarm4j.agent.LogSink.Stream;
 import io.swarm4j.agent.Runtime;
@@ -745,6 +746,40 @@ public abstract class RuntimeContract {
 
   private static ProbeResult probe(Container container, Probe probe) throws Exception {
     return await(container.probe(probe, Duration.ofSeconds(30)));
+  }
+
+  @Test
+  void aConnectionReachesAPortOfTheTask() throws Exception {
+    String port = freePort();
+    ContainerSpec server = program(TestProgram.SERVER, port);
+    int number = Integer.parseInt(port);
+    Container container =
+        ready(TestTask.of(server.withExposedPorts(List.of(number))).address("127.0.0.1"));
+    InputPipe request = new InputPipe(bytes -> {});
+    request.feed("GET /ok HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+    ByteArrayOutputStream answer =
+        new ByteArrayOutputStream() {
+          @Override
+          public void close() {
+            request.end();
+          }
+        };
+
+    await(await(container.connect(number, new ExecStreams(request, answer, answer))).exit());
+
+    assertThat(answer.toString(StandardCharsets.US_ASCII)).startsWith("HTTP/1.").contains(" 200");
+  }
+
+  @Test
+  void anEndedTaskKeepsItsCpuTime() throws Exception {
+    Container container = ready(TestProgram.SLEEPER);
+    long before = await(container.usage()).cpuNanos();
+
+    await(container.stop(LONG));
+
+    Container.Usage last = container.usage().toCompletableFuture().getNow(null);
+    assertThat(last.cpuNanos()).isGreaterThanOrEqualTo(before);
+    assertThat(last.memoryBytes()).isZero();
   }
 
   @Test

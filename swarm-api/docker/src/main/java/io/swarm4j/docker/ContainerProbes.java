@@ -4,13 +4,17 @@ import io.swarm4j.agent.Container.ProbeResult;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
+import io.swarm4j.agent.Interaction;
 import io.swarm4j.agent.NetProbe;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -60,6 +64,12 @@ final class ContainerProbes {
       return callback(callback.name());
     }
     return new ProbeResult(true, 0, "");
+  }
+
+  /** Connects to a port on the way that probes take; see {@code Container.connect}. */
+  Interaction connect(int port, ExecStreams streams) throws IOException {
+    return TaskConnection.open(
+        source(), new InetSocketAddress(reachedAt(), port), streams, runtime.work());
   }
 
   /** The host routes into an overlay only what comes from its address there. */

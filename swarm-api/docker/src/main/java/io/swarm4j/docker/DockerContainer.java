@@ -3,7 +3,6 @@ package io.swarm4j.docker;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.command.InspectImageResponse;
 import com.github.dockerjava.api.model.ExposedPort;
-import com.github.dockerjava.api.model.Statistics;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
@@ -13,6 +12,7 @@ import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.SteppedContainer;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Ip;
@@ -20,6 +20,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.network.NetworkLookup;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,8 @@ final class DockerContainer extends SteppedContainer {
   private final AtomicInteger looksAsked = new AtomicInteger();
   private final EngineHealth health = new EngineHealth();
   private final ContainerProbes probes;
+  private final LastUsage lastUsage = new LastUsage();
+  private volatile @Nullable ContainerMeter meter;
   private volatile @Nullable String id;
   private volatile boolean abandoned;
   private volatile boolean creating;
@@ -206,6 +209,9 @@ final class DockerContainer extends SteppedContainer {
         runtime.networking().started(task, pid);
       }
     }
+    if (fresh().service().mode().isJob()) {
+      LastUsage.follow(this, loop(), () -> !ended.get());
+    }
     return status(found, fresh().service().task().container().exposedPorts());
   }
 
@@ -255,6 +261,13 @@ final class DockerContainer extends SteppedContainer {
     String wanted = context == null ? null : context.service().task().container().stopSignal();
     stopSignal = wanted == null ? stopSignal(found) : wanted;
     Integer pid = found.getState().getPid();
+    boolean ownStack = !"host".equals(found.getHostConfig().getNetworkMode());
+    meter =
+        new ContainerMeter(
+            Path.of("/"),
+            found.getId(),
+            pid == null ? 0 : pid,
+            ownStack && runtime.kernel() != null);
     boolean attached =
         context == null
             || context.task().attachments().stream()
@@ -288,7 +301,13 @@ final class DockerContainer extends SteppedContainer {
         .signals()
         .insist(
             signal + " to " + containerName(),
-            () -> runtime.onEngine().kill(knownId(), signal),
+            () -> {
+              // The kernel forgets the figures when the container ends.
+              Optional.ofNullable(meter)
+                  .flatMap(ContainerMeter::fromFiles)
+                  .ifPresent(lastUsage::note);
+              return runtime.onEngine().kill(knownId(), signal);
+            },
             () -> !ended.get())
         .whenComplete(
             (sent, failure) -> {
@@ -497,21 +516,24 @@ final class DockerContainer extends SteppedContainer {
   }
 
   @Override
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    return isRunning()
+        ? runtime.work().call(() -> probes.connect(port, streams))
+        : CompletableFuture.failedFuture(EngineFailures.startFailed("it does not run"));
+  }
+
+  @Override
   public CompletionStage<Usage> usage() {
-    if (!isRunning()) {
-      return CompletableFuture.completedFuture(new Usage(0, 0, 0));
+    ContainerMeter present = meter;
+    if (present == null || ended.get()) {
+      return CompletableFuture.completedFuture(lastUsage.ofEnded());
     }
-    return runtime.work().call(() -> usage(runtime.onEngine().statistics(knownId())));
+    return runtime.work().call(() -> lastUsage.note(present.read(runtime.engine())));
   }
 
-  private static Usage usage(Statistics statistics) {
-    return new Usage(
-        or(statistics.getCpuStats().getCpuUsage().getTotalUsage()),
-        or(statistics.getMemoryStats().getUsage()),
-        or(statistics.getPidsStats().getCurrent()));
-  }
-
-  private static long or(@Nullable Long value) {
-    return Objects.requireNonNullElse(value, 0L);
+  @Override
+  public boolean countsConnections() {
+    ContainerMeter present = meter;
+    return present != null && present.countsConnections();
   }
 }

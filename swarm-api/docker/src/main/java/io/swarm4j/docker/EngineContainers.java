@@ -7,7 +7,6 @@ import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.ContainerNetwork;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.Ports;
-import com.github.dockerjava.api.model.Statistics;
 import io.swarm4j.agent.ProcessTable;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
@@ -308,11 +307,5 @@ final class EngineContainers {
       }
       throw failure;
     }
-  }
-
-  Statistics statistics(String id) throws InterruptedException {
-    FirstResult<Statistics> first = new FirstResult<>();
-    engine.streams().statsCmd(id).withNoStream(true).exec(first);
-    return first.get();
   }
 }

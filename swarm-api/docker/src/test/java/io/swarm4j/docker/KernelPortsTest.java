@@ -16,12 +16,14 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Usage;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Feature;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -258,5 +260,28 @@ class KernelPortsTest extends OnKernelPlane {
         .asString()
         .contains(service + ": 1 of 1 running")
         .contains("does not answer: ");
+  }
+
+  @Test
+  void connectionsAreCountedWhicheverWayTheyCameAndOutliveTheirTask() throws Exception {
+    run(web("counted").withEndpoint(publish(PortSpec.ingress(5021, 80))));
+    try {
+      get(HOSTS.host(1), 5021);
+      in("customer", 1, String.format(Locale.ROOT, AWAIT, "curl -sf http://counted/"));
+      Usage running = swarm.services().usage("counted").total();
+      assertThat(running.connections()).isGreaterThanOrEqualTo(2); // a try may have timed out
+      assertThat(running.memoryBytes()).isPositive();
+
+      get(HOSTS.host(2), 5021);
+      swarm.services().scale("counted", 0);
+      ServiceId id = swarm.services().get("counted").id();
+      assertThat(swarm.await(view -> view.tasksOf(id).isEmpty(), LONG)).isTrue();
+
+      Usage ended = swarm.services().usage("counted").total();
+      assertThat(ended.connections()).isGreaterThan(running.connections());
+      assertThat(ended.cpu()).isPositive().isGreaterThanOrEqualTo(running.cpu());
+    } finally {
+      remove("counted");
+    }
   }
 }

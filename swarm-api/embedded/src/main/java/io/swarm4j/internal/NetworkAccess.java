@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.NetworkId;
@@ -43,6 +44,11 @@ public interface NetworkAccess extends EndpointGate {
   /** What the data plane of this process has carried. */
   default TrafficCounts traffic() {
     return TrafficCounts.NONE;
+  }
+
+  /** See {@link io.swarm4j.agent.internal.BalancedConnections}. */
+  default List<Sample> takeConnections(boolean all) {
+    return List.of();
   }
 
   /** Ports that could not be opened, and why. */

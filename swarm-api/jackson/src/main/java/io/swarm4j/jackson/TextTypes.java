@@ -12,6 +12,7 @@ import io.swarm4j.model.SecretId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccountId;
 import io.swarm4j.model.VolumeId;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class TextTypes {
           Map.entry(ConfigId.class, ConfigId::parse),
           Map.entry(NetworkId.class, NetworkId::parse),
           Map.entry(RecordId.class, RecordId::parse),
+          Map.entry(UsageAccountId.class, UsageAccountId::parse),
           Map.entry(NodeId.class, NodeId::parse),
           Map.entry(ScopeId.class, ScopeId::parse),
           Map.entry(VolumeId.class, VolumeId::parse),

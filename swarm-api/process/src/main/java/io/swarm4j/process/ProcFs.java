@@ -8,13 +8,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** What {@code /proc} tells of the processes of this machine; nothing where there is none. */
 final class ProcFs {
   private static final Path PROC = Path.of("/proc");
   private static final String MARK = MarkedProcess.VARIABLE + "=";
+  private static final long NANOS_PER_TICK = 10_000_000; // USER_HZ is 100
+  private static final int PARENT = 1;
   private static final int PROCESS_GROUP = 2;
   private static final int SESSION = 3;
+
+  /** User and system time of the process, then of the children that it has reaped. */
+  private static final List<Integer> CPU_TICKS = List.of(11, 12, 13, 14);
+
   private static final int THREADS = 17;
   private static final int START_TICKS = 19;
 
@@ -29,19 +36,33 @@ final class ProcFs {
    * @param marks whether their marks are wanted, which takes longer
    */
   static List<MarkedProcess> processes(boolean marks) {
-    List<MarkedProcess> found = new ArrayList<>();
+    return all(
+        (pid, fields) ->
+            new MarkedProcess(
+                pid,
+                Long.parseLong(fields[PROCESS_GROUP]),
+                Long.parseLong(fields[SESSION]),
+                marks ? mark(pid) : ""));
+  }
+
+  /** The CPU time of all processes. */
+  static List<Accounted> accounts() {
+    return all(
+        (pid, fields) ->
+            new Accounted(
+                pid,
+                Long.parseLong(fields[PARENT]),
+                Long.parseLong(fields[SESSION]),
+                NANOS_PER_TICK
+                    * CPU_TICKS.stream().mapToLong(at -> Long.parseLong(fields[at])).sum()));
+  }
+
+  private static <T> List<T> all(BiFunction<Long, String[], T> reader) {
+    List<T> found = new ArrayList<>();
     try (DirectoryStream<Path> each = Files.newDirectoryStream(PROC, "[0-9]*")) {
       for (Path entry : each) {
         long pid = Long.parseLong(entry.getFileName().toString());
-        stat(pid)
-            .ifPresent(
-                fields ->
-                    found.add(
-                        new MarkedProcess(
-                            pid,
-                            Long.parseLong(fields[PROCESS_GROUP]),
-                            Long.parseLong(fields[SESSION]),
-                            marks ? mark(pid) : "")));
+        stat(pid).ifPresent(fields -> found.add(reader.apply(pid, fields)));
       }
     } catch (IOException notLinux) {
       return List.of();
@@ -129,4 +150,7 @@ final class ProcFs {
     /** The variable whose value is the mark; processes hand it down to those that they start. */
     static final String VARIABLE = "SWARM_TASK_MARK";
   }
+
+  /** A process with the CPU time of itself and of the children that it has reaped. */
+  record Accounted(long pid, long parent, long session, long cpuNanos) {}
 }

@@ -16,7 +16,9 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
+import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -34,13 +36,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Stream.Builder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +55,8 @@ final class ProcessContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+  private static final long LAST_SAMPLE_MILLIS = 2_000;
+  private static final long FENCED_SAMPLE_MILLIS = 20; // its successor counts on its end
   private static final int MOST_LOOKS = 400;
 
   private final TaskContext context;
@@ -58,6 +65,8 @@ final class ProcessContainer extends SteppedContainer {
   private final TaskFolder folder;
   private final TaskLog log;
   private final String mark;
+  private final LastUsage lastUsage = new LastUsage();
+  private final Set<Integer> openedPorts = ConcurrentHashMap.newKeySet();
   private volatile ProcessImages.@Nullable Entry image;
   private volatile @Nullable TaskCgroup cgroup;
   private volatile @Nullable Launch launch;
@@ -141,6 +150,9 @@ final class ProcessContainer extends SteppedContainer {
             pump(started.getInputStream(), extension.output(log.writer(Stream.STDOUT))),
             pump(started.getErrorStream(), extension.output(log.writer(Stream.STDERR))));
     started.onExit().thenAccept(done -> work.execute(() -> ended(done, output)));
+    if (context.service().mode().isJob()) {
+      LastUsage.follow(this, loop(), started::isAlive);
+    }
     TreeSet<Integer> ports = new TreeSet<>(found.ports());
     ports.addAll(spec().exposedPorts());
     return new ContainerStatus(
@@ -211,7 +223,11 @@ final class ProcessContainer extends SteppedContainer {
   private void ending(Consumer<Process> step) {
     Process leader = process;
     if (leader != null) {
-      work.execute(() -> step.accept(leader));
+      work.execute(
+          () -> {
+            sampleBeforeEnd();
+            step.accept(leader);
+          });
     }
   }
 
@@ -253,7 +269,11 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   public void onPort(Consumer<Integer> listener) {
-    extension.onPort(listener);
+    extension.onPort(
+        port -> {
+          openedPorts.add(port);
+          listener.accept(port);
+        });
   }
 
   @Override
@@ -383,25 +403,32 @@ final class ProcessContainer extends SteppedContainer {
   }
 
   @Override
-  public CompletionStage<Usage> usage() {
-    Process leader = process;
-    if (leader == null || !isRunning()) {
-      return CompletableFuture.completedFuture(new Usage(0, 0, 0));
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    Launch plan = launch;
+    if (plan == null || !isRunning()) {
+      return CompletableFuture.failedFuture(refusal("it does not run"));
     }
-    return work.call(() -> usage(leader));
+    boolean known = openedPorts.contains(port) || awaitedPorts().contains(port);
+    return work.call(() -> TaskConnection.openShared(plan.own(port), port, known, streams, work));
   }
 
-  private static Usage usage(Process leader) {
-    Builder<ProcessHandle> all = java.util.stream.Stream.builder();
-    all.add(leader.toHandle());
-    leader.descendants().forEach(all);
-    List<ProcessHandle> tree = all.build().filter(ProcessHandle::isAlive).toList();
-    long nanos =
-        tree.stream()
-            .map(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO))
-            .mapToLong(Duration::toNanos)
-            .sum();
-    long bytes = tree.stream().mapToLong(handle -> ProcFs.residentBytes(handle.pid())).sum();
-    return new Usage(nanos, bytes, tree.size());
+  @Override
+  public CompletionStage<Usage> usage() {
+    Process leader = process;
+    return leader == null || !leader.isAlive()
+        ? CompletableFuture.completedFuture(lastUsage.ofEnded())
+        : runtime.meter().measure(leader).thenApply(lastUsage::note);
+  }
+
+  /** The kernel forgets the figures with the process. Blocks. */
+  private void sampleBeforeEnd() {
+    try {
+      long limit = context.service().isFenced() ? FENCED_SAMPLE_MILLIS : LAST_SAMPLE_MILLIS;
+      usage().toCompletableFuture().get(limit, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (ExecutionException | TimeoutException late) {
+      LOG.debug("task={} ends without a last sample", context.name(), late);
+    }
   }
 }

@@ -68,6 +68,7 @@ public final class ProcessRuntime implements Runtime {
   private final AtomicBoolean warned = new AtomicBoolean();
   private final Loop loop;
   private final BlockingWork work;
+  private final ProcessMeter meter;
   private final OpenContainers<ProcessContainer> containers =
       new OpenContainers<>("the process runtime");
 
@@ -88,6 +89,7 @@ public final class ProcessRuntime implements Runtime {
                 Map.of(LIMITS_LABEL, cgroups.version().name().toLowerCase(Locale.ROOT)));
     this.loop = time.newLoop("swarm-process-runtime");
     this.work = new BlockingWork(time, "swarm-process-work", loop);
+    this.meter = new ProcessMeter(work);
     if (extension != null) {
       extension.opened(data.memory());
     }
@@ -170,6 +172,10 @@ public final class ProcessRuntime implements Runtime {
 
   String identity() {
     return data.identity();
+  }
+
+  ProcessMeter meter() {
+    return meter;
   }
 
   ProcessTree tree() {

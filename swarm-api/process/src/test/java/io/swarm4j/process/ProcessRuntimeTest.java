@@ -519,6 +519,18 @@ class ProcessRuntimeTest {
   }
 
   @Test
+  void theTimeOfEndedChildrenIsKnownAfterAStopWithoutAnEarlierSample() throws Exception {
+    Container container =
+        ready("sh -c 'ulimit -t 1; while :; do :; done' 2> /dev/null; " + SLEEP); // burns a second
+
+    await(container.stop(Duration.ZERO));
+
+    Container.Usage usage = container.usage().toCompletableFuture().getNow(null);
+    assertThat(usage.cpuNanos()).isGreaterThan(Duration.ofMillis(500).toNanos());
+    assertThat(usage.memoryBytes()).isZero();
+  }
+
+  @Test
   void usageCountsTheWholeTree() throws Exception {
     Container container = ready("sleep 1011 & sleep 1012 & " + SLEEP);
 

@@ -32,7 +32,21 @@ public final class ListeningSockets {
     return address.getAddress().isLoopbackAddress() ? include(address, TABLES) : Optional.empty();
   }
 
+  /**
+   * Whether a socket listens on exactly this address of a task: not on all addresses, and not on
+   * 127.0.0.1, which other programs use, too. Blocks.
+   */
+  static boolean includeOwn(InetSocketAddress address) {
+    return !address.getAddress().getHostAddress().equals("127.0.0.1")
+        && include(address, TABLES, false).orElse(false);
+  }
+
   static Optional<Boolean> include(InetSocketAddress address, List<Path> tables) {
+    return include(address, tables, true);
+  }
+
+  private static Optional<Boolean> include(
+      InetSocketAddress address, List<Path> tables, boolean wildcards) {
     boolean filled = false; // some emulations of Linux have tables that stay empty
     for (Path table : tables) {
       try (BufferedReader rows = Files.newBufferedReader(table, StandardCharsets.US_ASCII)) {
@@ -40,7 +54,9 @@ public final class ListeningSockets {
         for (String row = rows.readLine(); row != null; row = rows.readLine()) {
           filled = true;
           String[] cells = row.strip().split(" +", 5);
-          if (cells.length > 3 && cells[3].equals(LISTEN) && accepts(cells[1], address)) {
+          if (cells.length > 3
+              && cells[3].equals(LISTEN)
+              && accepts(cells[1], address, wildcards)) {
             return Optional.of(true);
           }
         }
@@ -52,7 +68,8 @@ public final class ListeningSockets {
   }
 
   /** {@code local} is ADDRESS:PORT in hexadecimal, the address as words in the machine's order. */
-  private static boolean accepts(String local, InetSocketAddress wanted) throws IOException {
+  private static boolean accepts(String local, InetSocketAddress wanted, boolean wildcards)
+      throws IOException {
     int colon = local.indexOf(':');
     if (Integer.parseInt(local.substring(colon + 1), 16) != wanted.getPort()) {
       return false;
@@ -62,6 +79,6 @@ public final class ListeningSockets {
       bytes.putInt(Integer.parseUnsignedInt(local.substring(at, at + 8), 16));
     }
     InetAddress bound = InetAddress.getByAddress(bytes.array());
-    return bound.isAnyLocalAddress() || bound.equals(wanted.getAddress());
+    return (wildcards && bound.isAnyLocalAddress()) || bound.equals(wanted.getAddress());
   }
 }

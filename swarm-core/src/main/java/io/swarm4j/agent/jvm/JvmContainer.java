@@ -17,6 +17,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.agent.internal.UnknownImage;
 import io.swarm4j.agent.jvm.JvmImages.Entry;
 import io.swarm4j.model.ContainerSpec;
@@ -470,6 +471,19 @@ final class JvmContainer extends SteppedContainer {
   public CompletionStage<ProcessTable> processes(List<String> options) {
     return CompletableFuture.completedFuture(
         ProcessTable.of(ProcessHandle.current().pid(), spec().image()));
+  }
+
+  @Override
+  public CompletionStage<Interaction> connect(int port, ExecStreams streams) {
+    LiveTask task = live;
+    if (task == null || !isRunning()) {
+      return CompletableFuture.failedFuture(refusal("it does not run"));
+    }
+    boolean known = task.ports().contains(port) || declaredPorts(prepared()).contains(port);
+    return work.call(
+        () ->
+            TaskConnection.openShared(
+                TaskAddresses.own(context, port), port, known, streams, work));
   }
 
   @Override

@@ -100,6 +100,7 @@ final class Teardown {
    */
   void run(Consumer<String> lingering) throws InterruptedException {
     Instant begin = time.now();
+    threads.cpuNanos(); // notes the time of threads that are about to end
     if (belongings.seal()) {
       Thread closing = clean(belongings::closeAll);
       closing.join(killed ? SETTLING.toMillis() : PATIENCE.toMillis());

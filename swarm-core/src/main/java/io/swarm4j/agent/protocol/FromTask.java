@@ -2,6 +2,10 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.LogLine;
 import io.swarm4j.agent.LogSink;
+import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.model.SinceLevel;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageReport;
 import java.util.List;
 
 /** What a node says in a stream; {@link End} comes last, exactly once. */
@@ -38,6 +42,22 @@ public sealed interface FromTask {
 
   /** That much more input may be sent. */
   record InputCredit(long bytes) implements FromTask {}
+
+  /** The task has accepted the connection. */
+  @SinceLevel(3)
+  record Connected() implements FromTask {}
+
+  /**
+   * A node's samples.
+   *
+   * @param silent the tasks for which its runtime gave none
+   */
+  @SinceLevel(3)
+  record Measured(List<Sample> samples, List<TaskId> silent) implements FromTask {}
+
+  /** The leader's answer to a question for usage. */
+  @SinceLevel(3)
+  record Summed(UsageReport report) implements FromTask {}
 
   /** The stream is over. */
   record End(Outcome outcome) implements FromTask {}

@@ -2,6 +2,8 @@ package io.swarm4j.agent.protocol;
 
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.LogOptions;
+import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.model.SinceLevel;
 import io.swarm4j.model.TaskId;
 import java.time.Duration;
 
@@ -33,4 +35,22 @@ public sealed interface TaskRequest {
    * @param name such as {@code HUP}
    */
   record Signal(TaskId task, String name) implements TaskRequest {}
+
+  /**
+   * A TCP connection to one of its ports. {@link FromTask.Connected} tells that it has accepted;
+   * what it sends comes as {@link FromTask.Output}, and ends with an empty piece.
+   *
+   * @param drain how long the connection may delay the stop of the task
+   */
+  @SinceLevel(3)
+  record Connect(TaskId task, int port, Duration drain) implements TaskRequest {}
+
+  /** A step of a question for usage, which concerns many tasks. */
+  @SinceLevel(3)
+  record Meter(UsageRequest request) implements TaskRequest {
+    @Override
+    public TaskId task() {
+      throw new UnsupportedOperationException("a question for usage names no single task");
+    }
+  }
 }

@@ -1,5 +1,6 @@
 package io.swarm4j.agent.protocol;
 
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
@@ -18,10 +19,25 @@ public sealed interface ToManager {
    * @param description what the node says of itself
    * @param address address under which its tasks and published ports are reached
    * @param inventory what it runs now; null from nodes that do not tell
+   * @param remembered of a manager, totals of usage that an earlier leader may not have stored
    */
   record Register(
-      NodeId node, NodeDescription description, String address, @Nullable Inventory inventory)
+      NodeId node,
+      NodeDescription description,
+      String address,
+      @Nullable Inventory inventory,
+      List<Sample> remembered)
       implements ToManager {
+    public Register {
+      remembered = remembered == null ? List.of() : List.copyOf(remembered);
+    }
+
+    /** Of a node that remembers no usage. */
+    public Register(
+        NodeId node, NodeDescription description, String address, @Nullable Inventory inventory) {
+      this(node, description, address, inventory, List.of());
+    }
+
     /** Of a node that does not tell what it runs. */
     public Register(NodeId node, NodeDescription description, String address) {
       this(node, description, address, null);
@@ -45,10 +61,18 @@ public sealed interface ToManager {
    * @param node who says so
    * @param why what keeps it, such as an engine that does not answer
    * @param ended the tasks that it has ended because it shuts down
+   * @param usage their final figures
    */
-  record Unfit(NodeId node, String why, List<TaskReport> ended) implements ToManager {
+  record Unfit(NodeId node, String why, List<TaskReport> ended, List<Sample> usage)
+      implements ToManager {
     public Unfit {
       ended = ended == null ? List.of() : List.copyOf(ended);
+      usage = usage == null ? List.of() : List.copyOf(usage);
+    }
+
+    /** Without usage. */
+    public Unfit(NodeId node, String why, List<TaskReport> ended) {
+      this(node, why, ended, List.of());
     }
 
     /** Of a node that has ended no task. */
@@ -74,10 +98,27 @@ public sealed interface ToManager {
    * How far tasks have come, and how the node has changed; repeated until it is heard.
    *
    * @param description what the node says of itself now; null if that is as it was
+   * @param usage the final figures of tasks that have ended
    */
   record Report(
-      long session, long sequence, List<TaskReport> tasks, @Nullable NodeDescription description)
+      long session,
+      long sequence,
+      List<TaskReport> tasks,
+      @Nullable NodeDescription description,
+      List<Sample> usage)
       implements ToManager {
+    public Report {
+      usage = usage == null ? List.of() : List.copyOf(usage);
+    }
+
+    /** Without usage. */
+    public Report(
+        long session,
+        long sequence,
+        List<TaskReport> tasks,
+        @Nullable NodeDescription description) {
+      this(session, sequence, tasks, description, List.of());
+    }
 
     /** Of tasks alone. */
     public Report(long session, long sequence, List<TaskReport> tasks) {

@@ -1,6 +1,7 @@
 package io.swarm4j.assembly.internal;
 
 import io.swarm4j.store.Store;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -8,8 +9,10 @@ import java.util.function.LongConsumer;
  * manager knows of it first, and the agent has to register before its lease expires.
  *
  * @param agent gets the leader's term
+ * @param awaited whether the agent is told without a failover time, too
  */
-public record ElectionNotice(Store store, LongConsumer agent) implements Store.Leadership {
+public record ElectionNotice(Store store, LongConsumer agent, BooleanSupplier awaited)
+    implements Store.Leadership {
 
   @Override
   public void gained() {
@@ -23,7 +26,8 @@ public record ElectionNotice(Store store, LongConsumer agent) implements Store.L
 
   @Override
   public void termBegan() {
-    if (store.view().revision() > 0 && store.view().cluster().spec().failover() != null) {
+    if (store.view().revision() > 0
+        && (store.view().cluster().spec().failover() != null || awaited.getAsBoolean())) {
       agent.accept(store.term());
     }
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
@@ -152,7 +153,8 @@ final class ForwardedWrites implements Reconciler {
   private static boolean isDeleted(Change change) {
     return change.after() == null
         && !(change.latest() instanceof Task)
-        && !(change.latest() instanceof StoredRecord);
+        && !(change.latest() instanceof StoredRecord)
+        && !(change.latest() instanceof UsageAccount);
   }
 
   private static boolean isSpecified(Change change) {
@@ -160,6 +162,7 @@ final class ForwardedWrites implements Reconciler {
     StoreObject after = change.after();
     if (change.latest() instanceof Task
         || change.latest() instanceof StoredRecord
+        || change.latest() instanceof UsageAccount
         || change.after() instanceof Volume) {
       return false;
     }

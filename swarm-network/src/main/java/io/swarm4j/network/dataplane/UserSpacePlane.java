@@ -1,6 +1,7 @@
 package io.swarm4j.network.dataplane;
 
 import io.swarm4j.agent.PortMap;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
@@ -463,6 +464,18 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return present == null
         ? new TrafficCounts(0, 0, 0, 0, 0, 0, queries)
         : meter.read(present.stats(), queries);
+  }
+
+  /** For this library: the connections that it has handed to tasks. Any thread. */
+  public List<Sample> takeConnections(boolean all) {
+    Balancer present = balancer;
+    return present == null
+        ? List.of()
+        : present.takeConnections(all).stream()
+            .map(
+                its ->
+                    Sample.ofConnections(TaskId.parse(its.backend()), its.open(), its.accepted()))
+            .toList();
   }
 
   /** Where the names of each network are answered. Any thread. */

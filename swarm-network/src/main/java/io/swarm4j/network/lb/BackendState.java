@@ -4,6 +4,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The running side of a backend id: how many connections it has, in all frontends, and who waits
@@ -14,6 +15,7 @@ final class BackendState {
 
   private final long since;
   private final AtomicInteger active = new AtomicInteger();
+  private final AtomicLong accepted = new AtomicLong();
   private final Queue<CompletableFuture<Boolean>> waiters = new ConcurrentLinkedQueue<>();
 
   /**
@@ -34,6 +36,16 @@ final class BackendState {
 
   void opened() {
     active.incrementAndGet();
+  }
+
+  /** The backend has taken a connection, or a flow of datagrams. */
+  void accepted() {
+    accepted.incrementAndGet();
+  }
+
+  /** How many it has accepted since the last call. */
+  long takeAccepted() {
+    return accepted.getAndSet(0);
   }
 
   void closed() {

@@ -2,6 +2,7 @@ package io.swarm4j.network.lb;
 
 import io.swarm4j.model.Check;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.internal.BackendConnections;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.network.internal.LoopThreads;
 import java.time.Duration;
@@ -171,6 +172,15 @@ public final class Balancer implements AutoCloseable {
       result.completeExceptionally(closedException());
     }
     return result.minimalCompletionStage();
+  }
+
+  /**
+   * For this library: takes the counts of connections, so that each is reported once.
+   *
+   * @param all false for only those of withdrawn backends
+   */
+  public List<BackendConnections> takeConnections(boolean all) {
+    return reconciler.takeConnections(all);
   }
 
   /** The counts of this moment. */

@@ -1,6 +1,7 @@
 package io.swarm4j.network.lb;
 
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.network.internal.BackendConnections;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -11,9 +12,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,10 +27,14 @@ import org.jspecify.annotations.Nullable;
  * read from anywhere.
  */
 final class BalancerReconciler {
+  /** Of so many backends that are gone, the counts wait until they are taken. */
+  private static final int MOST_FORGOTTEN = 10_000;
+
   private final List<ProxyLoop> loops;
   private final ProxyLoop control;
   private final Map<String, FrontendState> frontends = new ConcurrentHashMap<>();
   private final Map<String, BackendState> backends = new ConcurrentHashMap<>();
+  private final Queue<BackendConnections> ofForgotten = new LinkedBlockingQueue<>(MOST_FORGOTTEN);
   private final Map<Bind, BoundSocket> listeners = new LinkedHashMap<>();
   private final Deque<Request> waiting = new ArrayDeque<>();
   private @Nullable Request running;
@@ -208,9 +215,37 @@ final class BalancerReconciler {
     for (Frontend frontend : config.frontends()) {
       frontend.backends().forEach(backend -> used.add(backend.id()));
     }
-    backends
-        .entrySet()
-        .removeIf(entry -> !used.contains(entry.getKey()) && entry.getValue().active() == 0);
+    backends.forEach(
+        (id, state) -> {
+          if (!used.contains(id)) {
+            if (state.active() == 0) {
+              backends.remove(id);
+            }
+            long accepted = state.takeAccepted();
+            if (accepted > 0) {
+              ofForgotten.offer(new BackendConnections(id, 0, accepted));
+            }
+          }
+        });
+  }
+
+  /** See {@link Balancer#takeConnections}. Any thread. */
+  List<BackendConnections> takeConnections(boolean all) {
+    List<BackendConnections> taken = new ArrayList<>();
+    if (all) {
+      backends.forEach(
+          (id, state) -> {
+            BackendConnections its =
+                new BackendConnections(id, state.active(), state.takeAccepted());
+            if (its.open() > 0 || its.accepted() > 0) {
+              taken.add(its);
+            }
+          });
+    }
+    for (BackendConnections its = ofForgotten.poll(); its != null; its = ofForgotten.poll()) {
+      taken.add(its);
+    }
+    return taken;
   }
 
   /** The addresses that are open at this moment; control loop only. */

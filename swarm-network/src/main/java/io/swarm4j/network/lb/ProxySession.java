@@ -257,6 +257,7 @@ final class ProxySession {
     if (endpoint == null || current == null) {
       return;
     }
+    current.state().accepted();
     try {
       if (!current.backend().sameNode()) {
         endpoint.keepAlive();

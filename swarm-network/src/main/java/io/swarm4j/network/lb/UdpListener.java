@@ -179,6 +179,7 @@ final class UdpListener implements BoundSocket, Watcher {
       now.opened();
       loop.counters().accepted.increment();
       target.state().opened();
+      target.state().accepted();
       sweepLater();
       return flow;
     } catch (IOException e) {

@@ -25,6 +25,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageReport;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Actor;
 import io.swarm4j.store.Confinement;
@@ -33,6 +34,8 @@ import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
 import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
+import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -400,5 +403,22 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   @Override
   public AutoCloseable logs(String service, LogQuery query, LogReceiver receiver) {
     return host.taskAccess().logs(new LogSource.OfService(get(service).id()), query, receiver);
+  }
+
+  @Override
+  public UsageReport usage(String service) {
+    return host.join(usageAsync(service));
+  }
+
+  @Override
+  public CompletionStage<UsageReport> usageAsync(String service) {
+    return new UsageApi(host).ofService(service);
+  }
+
+  @Override
+  public Socket connect(String service, int port) throws IOException {
+    UpdateCall.refuseBlocking();
+    View view = host.view();
+    return host.taskAccess().connections().connect(view, Lookup.service(view, service), port);
   }
 }

@@ -17,7 +17,9 @@ import io.swarm4j.stream.LogSource;
 import io.swarm4j.stream.TaskConsole;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.Timer;
 import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -36,6 +38,7 @@ public final class TaskAccess implements AutoCloseable {
   private final TaskConsole console;
   private final NodeStreams streams;
   private final Set<QueuedLogs> readings;
+  private final ServiceConnections connections;
 
   public TaskAccess(
       String name,
@@ -59,6 +62,7 @@ public final class TaskAccess implements AutoCloseable {
     this.callbacks = new CallbackExecutor(work, loop);
     this.broker = new LogBroker(loop, streams, views, changes);
     this.console = new TaskConsole(streams, time::now, threads, policy, audit);
+    this.connections = new ServiceConnections(streams, time);
   }
 
   /** The ways into the tasks that {@code state} shows, on the threads of {@code whole}. */
@@ -73,6 +77,7 @@ public final class TaskAccess implements AutoCloseable {
     this.callbacks = whole.callbacks;
     this.broker = new LogBroker(loop, streams, state::known, state::feed);
     this.console = whole.console;
+    this.connections = whole.connections;
   }
 
   public CallbackExecutor results() {
@@ -86,6 +91,15 @@ public final class TaskAccess implements AutoCloseable {
 
   TaskConsole console() {
     return console;
+  }
+
+  ServiceConnections connections() {
+    return connections;
+  }
+
+  /** Runs what must not block after a delay. */
+  Timer after(Duration delay, Runnable step) {
+    return loop.schedule(delay, step);
   }
 
   Logs logs(LogSource source, LogQuery query) {

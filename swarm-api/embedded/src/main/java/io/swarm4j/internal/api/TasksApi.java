@@ -10,6 +10,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.TaskStanding;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.UsageReport;
 import io.swarm4j.scheduler.Explanation;
 import io.swarm4j.store.View;
 import io.swarm4j.stream.LogQuery;
@@ -104,5 +105,15 @@ public record TasksApi(Host host) implements Tasks {
   public Interaction attach(String task, String actor, boolean stdin, ExecStreams streams) {
     View view = host.view();
     return host.taskAccess().console().attach(view, Lookup.task(view, task), actor, stdin, streams);
+  }
+
+  @Override
+  public UsageReport usage(String task) {
+    return host.join(usageAsync(task));
+  }
+
+  @Override
+  public CompletionStage<UsageReport> usageAsync(String task) {
+    return new UsageApi(host).ofTask(task);
   }
 }

@@ -8,6 +8,7 @@ import io.swarm4j.Workers;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
@@ -22,6 +23,7 @@ import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.api.ClusterApi;
+import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.internal.faults.NodePower;
@@ -36,6 +38,7 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
@@ -81,6 +84,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
 
   /** How long tasks may take to end once they are ended by force. */
   private static final Duration LAST_STEPS = Duration.ofSeconds(2);
+
+  /** How long a swarm that closes may take to store what its tasks have used. */
+  private static final Duration LAST_SAMPLE = Duration.ofSeconds(3);
 
   /** How long a request waits for a leader, and how often it looks for one. */
   private static final Duration LEADERLESS = Duration.ofSeconds(10);
@@ -285,10 +291,25 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     Agent agent =
         new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
             .agent(agentLoop, options.time().newChance(), members.seenFrom(node.name()), names);
+    agent.countConnectionsOf(all -> takeConnections(id, all));
     LocalNode local = new LocalNode(id, node, address, runtime, agent);
     localNodes.put(id, local);
     stopped.remove(node.name());
     return local;
+  }
+
+  /** All nodes share one balancer, so each reports the open connections of its own tasks only. */
+  private List<Sample> takeConnections(NodeId node, boolean all) {
+    List<Sample> taken = new ArrayList<>();
+    for (Sample sample : network.takeConnections(all)) {
+      Task task = members.known().task(sample.task());
+      if (task != null && node.equals(task.nodeId())) {
+        taken.add(sample);
+      } else if (sample.newConnections() > 0) {
+        taken.add(Sample.ofConnections(sample.task(), 0, sample.newConnections()));
+      }
+    }
+    return taken;
   }
 
   private Runtime newRuntime(NodeOptions node) {
@@ -492,6 +513,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     host.watches().close();
     if (faults != null) {
       Closeables.quietly(faults::prepareToClose);
+    }
+    if (options.dataDirectory() != null) {
+      Closeables.quietly(() -> host.waiting().join(new UsageApi(host).checkpoint(), LAST_SAMPLE));
     }
     Closeables.quietly(new MemberGroup(options, members.all()));
     CompletableFuture<?>[] ends =

@@ -2,6 +2,7 @@ package io.swarm4j.internal.network;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.TrafficCounts;
@@ -54,6 +55,12 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
   public TrafficCounts traffic() {
     UserSpacePlane plane = carrying();
     return plane == null ? TrafficCounts.NONE : plane.counts();
+  }
+
+  @Override
+  public List<Sample> takeConnections(boolean all) {
+    UserSpacePlane plane = carrying();
+    return plane == null ? List.of() : plane.takeConnections(all);
   }
 
   @Override

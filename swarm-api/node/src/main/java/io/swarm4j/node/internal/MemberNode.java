@@ -5,6 +5,7 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
@@ -24,6 +25,7 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.dataplane.UserSpacePlane;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.membership.DataPlanes;
@@ -185,6 +187,7 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
     agent.tell(tasks);
+    agent.countConnectionsOf(this::takeConnections);
     agent.watchLeaseOn(resources.own(time.newLoop(name + "-lease")));
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
@@ -269,6 +272,16 @@ public final class MemberNode implements AutoCloseable {
     return new PeerCheck(identity().node(), state::view, settings.time());
   }
 
+  /** Of the balancer in this process; a manager's network stands for that of its machine, too. */
+  private List<Sample> takeConnections(boolean all) {
+    ManagerNetwork ofManager = managerNetwork();
+    if (ofManager != null) {
+      return ofManager.takeConnections(all);
+    }
+    UserSpacePlane plane = dataPlane == null ? null : dataPlane.plane();
+    return plane == null ? List.of() : plane.takeConnections(all);
+  }
+
   private @Nullable ManagerNetwork managerNetwork() {
     ManagerPart part = manager;
     return part == null ? null : part.network();
@@ -334,7 +347,7 @@ public final class MemberNode implements AutoCloseable {
         new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::hear);
     group.askForKeysBy(calls);
     Store store = part.manager().store();
-    store.onLeadership(new ElectionNotice(store, agent::leaderElected));
+    store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
     try {
       part.listen(connections, client, known, members);
       part.open();

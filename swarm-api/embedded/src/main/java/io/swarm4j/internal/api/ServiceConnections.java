@@ -1,0 +1,97 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.network.endpoint.ServiceBalancing;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Time;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Balances a manager's own connections over the ready tasks of a service. Thread-safe. */
+final class ServiceConnections {
+  private static final int HIGHEST_PORT = 65_535;
+  private static final int MOST_ATTEMPTS = 5;
+
+  /** How long a task may take to accept while another one is left to try. */
+  private static final Duration ATTEMPT = Duration.ofSeconds(3);
+
+  private static final Duration LAST_ATTEMPT = Duration.ofSeconds(15);
+
+  private final NodeStreams streams;
+  private final Time time;
+  private final Map<ServiceId, Long> turns = new ConcurrentHashMap<>();
+
+  ServiceConnections(NodeStreams streams, Time time) {
+    this.streams = streams;
+    this.time = time;
+  }
+
+  Socket connect(View view, Service service, int port) throws IOException {
+    Check.of("connection to service " + service.name())
+        .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
+        .orThrow();
+    UsageApi.requireLeaderKnows(view, "connect");
+    Duration drain = ServiceBalancing.orDefault(service.spec().labels()).drain();
+    List<Task> candidates = candidates(view, service);
+    List<String> refusals = new ArrayList<>();
+    for (Task task : candidates) {
+      Node node = Confinement.whole(view).node(Objects.requireNonNull(task.nodeId()));
+      try {
+        if (node == null || UsageApi.isOld(node)) {
+          throw new ConnectException("its node is gone, or runs a release before 0.3.0");
+        }
+        return TaskSocket.open(
+            streams,
+            node.id(),
+            new TaskRequest.Connect(task.id(), port, drain),
+            service.name(),
+            time,
+            refusals.size() + 1 < candidates.size() ? ATTEMPT : LAST_ATTEMPT);
+      } catch (ConnectException refused) {
+        refusals.add(view.nameOf(task) + ": " + refused.getMessage());
+      }
+    }
+    throw new ConnectException(
+        "no connection to port "
+            + port
+            + " of service "
+            + service.name()
+            + ": "
+            + (refusals.isEmpty()
+                ? "no task is ready; scale it up, or wait for it with await"
+                : String.join("; ", refusals)));
+  }
+
+  /** The task whose turn it is, and those to try after it. */
+  private List<Task> candidates(View view, Service service) {
+    List<Task> ready =
+        new ArrayList<>(
+            view.tasksOf(service.id()).stream()
+                .filter(task -> task.status().isReady() && task.isDesiredAlive())
+                .toList());
+    if (ready.isEmpty()) {
+      return ready;
+    }
+    long turn = turns.merge(service.id(), 1L, Long::sum);
+    if (turn == 1) {
+      turns.keySet().removeIf(id -> Confinement.whole(view).service(id) == null);
+    }
+    Collections.rotate(ready, (int) -(turn % ready.size()));
+    return ready.subList(0, Math.min(ready.size(), MOST_ATTEMPTS));
+  }
+}

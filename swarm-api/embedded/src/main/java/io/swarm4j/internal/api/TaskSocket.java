@@ -1,0 +1,343 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.FromTask.Outcome;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.net.SocketImpl;
+import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The manager's end of a TCP connection to a task, as the implementation of a {@link Socket}. It
+ * has no thread: reads and writes wait for the stream's messages. Thread-safe.
+ */
+final class TaskSocket extends SocketImpl {
+  private static final int CREDIT = 256 * 1024;
+  private static final int CHUNK = 32 * 1024;
+
+  /** Virtual time would pass for ever. */
+  private static final Duration LONGEST_VIRTUAL_WAIT = Duration.ofMinutes(1);
+
+  private final Time time;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition changed = lock.newCondition();
+  private final ArrayDeque<ByteBuffer> received = new ArrayDeque<>();
+  private final Map<Integer, Object> options =
+      new ConcurrentHashMap<>(
+          Map.of(SO_TIMEOUT, 0, SO_LINGER, false, SO_SNDBUF, CHUNK, SO_RCVBUF, CREDIT, IP_TOS, 0));
+  private volatile NodeStreams.Stream stream = part -> {};
+  private long room = ToTask.FIRST_INPUT_CREDIT;
+  private long consumed;
+  private boolean connected;
+  private boolean inputEnded;
+  private boolean outputEnded;
+  private boolean closed;
+  private @Nullable Outcome end;
+
+  private TaskSocket(Time time) {
+    this.time = time;
+  }
+
+  /**
+   * Connects.
+   *
+   * @param service the host name of the socket's remote address
+   * @throws ConnectException if the task does not accept within {@code limit}
+   */
+  static Socket open(
+      NodeStreams streams,
+      NodeId node,
+      TaskRequest.Connect request,
+      String service,
+      Time time,
+      Duration limit)
+      throws IOException {
+    TaskSocket impl = new TaskSocket(time);
+    impl.stream = streams.open(node, request, CREDIT, impl::hear);
+    try {
+      impl.awaitAccept(limit);
+    } catch (IOException refused) {
+      impl.stream.send(new ToTask.Cancel());
+      throw refused;
+    }
+    Socket socket = new Socket(impl) {};
+    InetAddress named = InetAddress.getByAddress(service, new byte[] {127, 0, 0, 1});
+    socket.connect(new InetSocketAddress(named, request.port()));
+    return socket;
+  }
+
+  private void awaitAccept(Duration limit) throws IOException {
+    lock.lock();
+    try {
+      await(() -> connected || end != null, limit);
+      if (!connected) {
+        throw new ConnectException(
+            end instanceof Outcome.Failed failed ? failed.text() : "its node does not answer");
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void hear(FromTask part) {
+    change(
+        () -> {
+          if (part instanceof FromTask.Connected) {
+            connected = true;
+          } else if (part instanceof FromTask.InputCredit more) {
+            room += more.bytes();
+          } else if (part instanceof FromTask.End last) {
+            end = last.outcome();
+          } else if (part instanceof FromTask.Output output) {
+            for (FromTask.Piece piece : output.pieces()) {
+              inputEnded |= piece.bytes().length == 0;
+              if (!inputEnded) {
+                received.add(ByteBuffer.wrap(piece.bytes()));
+              }
+            }
+          }
+        });
+  }
+
+  /** Nothing is sent under the lock: a stream calls {@link #hear} under its own. */
+  private void change(Runnable step) {
+    lock.lock();
+    try {
+      step.run();
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Waits, under the lock; a limit of zero is none. Returns whether the condition holds. */
+  private boolean await(BooleanSupplier condition, Duration limit) throws IOException {
+    if (time instanceof VirtualTime virtual) {
+      virtual.runUntil(condition, limit.isZero() ? LONGEST_VIRTUAL_WAIT : limit);
+      return condition.getAsBoolean();
+    }
+    try {
+      long left = limit.isZero() ? Long.MAX_VALUE : limit.toNanos();
+      while (!condition.getAsBoolean() && left > 0) {
+        left = changed.awaitNanos(left);
+      }
+      return condition.getAsBoolean();
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the task");
+    }
+  }
+
+  private SocketException broken(String otherwise) {
+    if (closed) {
+      return new SocketException("Socket closed");
+    }
+    return new SocketException(
+        end instanceof Outcome.Failed failed ? "Connection reset: " + failed.text() : otherwise);
+  }
+
+  private int read(byte[] into, int offset, int length) throws IOException {
+    int count;
+    long granted = 0;
+    lock.lock();
+    try {
+      Duration limit = Duration.ofMillis((Integer) getOption(SO_TIMEOUT));
+      if (!await(() -> closed || !received.isEmpty() || inputEnded || end != null, limit)) {
+        throw new SocketTimeoutException("Read timed out");
+      }
+      ByteBuffer first = received.peek();
+      if (closed || (first == null && !inputEnded)) {
+        throw broken("Connection reset");
+      } else if (first == null) {
+        return -1;
+      }
+      count = Math.min(length, first.remaining());
+      first.get(into, offset, count);
+      if (!first.hasRemaining()) {
+        received.remove();
+      }
+      consumed += count;
+      if (consumed >= CREDIT / 2) {
+        granted = consumed;
+        consumed = 0;
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (granted > 0) {
+      stream.send(new ToTask.Credit(granted));
+    }
+    return count;
+  }
+
+  /** Waits until some of so many bytes may be sent, and returns how many. */
+  private int takeRoom(int wanted) throws IOException {
+    lock.lock();
+    try {
+      await(() -> room > 0 || outputEnded || end != null, Duration.ZERO);
+      if (room <= 0 || outputEnded || end != null) {
+        throw broken("Broken pipe");
+      }
+      int count = (int) Math.min(Math.min(wanted, CHUNK), room);
+      room -= count;
+      return count;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  protected InputStream getInputStream() {
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+      }
+
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        Objects.checkFromIndexSize(offset, length, into.length);
+        return length == 0 ? 0 : TaskSocket.this.read(into, offset, length);
+      }
+
+      @Override
+      public int available() {
+        return TaskSocket.this.available();
+      }
+    };
+  }
+
+  @Override
+  protected OutputStream getOutputStream() {
+    return new OutputStream() {
+      @Override
+      public void write(int value) throws IOException {
+        write(new byte[] {(byte) value}, 0, 1);
+      }
+
+      @Override
+      public void write(byte[] bytes, int offset, int length) throws IOException {
+        Objects.checkFromIndexSize(offset, length, bytes.length);
+        for (int at = offset; at < offset + length; ) {
+          int count = takeRoom(offset + length - at);
+          stream.send(new ToTask.Input(Arrays.copyOfRange(bytes, at, at + count)));
+          at += count;
+        }
+      }
+    };
+  }
+
+  @Override
+  protected int available() {
+    lock.lock();
+    try {
+      return received.stream().mapToInt(ByteBuffer::remaining).sum();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  protected void shutdownInput() {
+    change(
+        () -> {
+          inputEnded = true;
+          received.clear();
+        });
+  }
+
+  @Override
+  protected void shutdownOutput() {
+    change(() -> outputEnded = true);
+    stream.send(new ToTask.InputEnd());
+  }
+
+  @Override
+  protected void close() {
+    change(() -> closed = true);
+    shutdownOutput(); // so that what was written is still delivered
+    stream.send(new ToTask.Cancel());
+  }
+
+  /** Only the timeout has an effect. */
+  @Override
+  public void setOption(int option, Object value) {
+    options.put(option, value);
+  }
+
+  @Override
+  public Object getOption(int option) {
+    return options.getOrDefault(option, option == SO_BINDADDR ? address : false);
+  }
+
+  @Override
+  protected void create(boolean isStream) {}
+
+  /** The stream is open already; this gives the socket its remote address. */
+  @Override
+  protected void connect(SocketAddress remote, int timeout) {
+    InetSocketAddress named = (InetSocketAddress) remote;
+    connect(named.getAddress(), named.getPort());
+  }
+
+  @Override
+  protected void connect(InetAddress remote, int remotePort) {
+    address = remote;
+    port = remotePort;
+  }
+
+  @Override
+  protected void connect(String host, int remotePort) throws IOException {
+    throw unsupported();
+  }
+
+  @Override
+  protected void bind(InetAddress host, int localPort) throws IOException {
+    throw unsupported();
+  }
+
+  @Override
+  protected void listen(int backlog) throws IOException {
+    throw unsupported();
+  }
+
+  @Override
+  protected void accept(SocketImpl other) throws IOException {
+    throw unsupported();
+  }
+
+  @Override
+  protected void sendUrgentData(int data) throws IOException {
+    throw unsupported();
+  }
+
+  private static SocketException unsupported() {
+    return new SocketException("not supported by a connection to a task");
+  }
+}

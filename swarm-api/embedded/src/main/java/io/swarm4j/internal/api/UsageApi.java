@@ -1,0 +1,122 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.FromTask.Outcome;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.UsageReport;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Asks the leader for usage, on behalf of the scope of a host. */
+public record UsageApi(Host host) {
+  private static final int LEVEL = 3;
+
+  /** For a leader that has become silent; one that works answers after the nodes' limit. */
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+
+  /** The leader answers by itself, so the stream leads to no node. */
+  private static final NodeId NO_NODE = new NodeId(0, 0);
+
+  /** Of a scope; null for all. */
+  public CompletionStage<UsageReport> ofScope(@Nullable String scope) {
+    return ask(view -> new UsageRequest.Sum(scope, null, null, false));
+  }
+
+  CompletionStage<UsageReport> ofService(String service) {
+    return ask(
+        view ->
+            new UsageRequest.Sum(host.scope(), Lookup.service(view, service).id(), null, false));
+  }
+
+  CompletionStage<UsageReport> ofTask(String task) {
+    return ask(
+        view -> new UsageRequest.Sum(host.scope(), null, Lookup.task(view, task).id(), false));
+  }
+
+  /** Has all tasks sampled and their figures stored; completes on the leader's loop. */
+  public CompletionStage<UsageReport> checkpoint() {
+    return send(new UsageRequest.Sum(null, null, null, true));
+  }
+
+  private CompletionStage<UsageReport> ask(Function<View, UsageRequest.Sum> query) {
+    return UpdateCall.send(
+        () ->
+            host.forUsers(
+                host.state()
+                    .caughtUp()
+                    .thenCompose(
+                        done -> {
+                          View view = host.known();
+                          UsageRequest.Sum sum = query.apply(view);
+                          requireLeaderKnows(view, "usage");
+                          return send(sum);
+                        })));
+  }
+
+  /** An earlier release would break off all streams of this manager. */
+  static void requireLeaderKnows(View view, String what) {
+    View whole = Confinement.whole(view);
+    if (whole.cluster().featureLevel() >= LEVEL) {
+      return;
+    }
+    for (Node node : whole.nodes()) {
+      if (node.manager() != null && node.manager().leader() && isOld(node)) {
+        throw new UnavailableException(
+            what
+                + " is missing: the leader "
+                + node.hostname()
+                + " runs a release before 0.3.0; upgrade it");
+      }
+    }
+  }
+
+  static boolean isOld(Node node) {
+    return node.description().featureLevel() < LEVEL;
+  }
+
+  private CompletionStage<UsageReport> send(UsageRequest.Sum query) {
+    CompletableFuture<UsageReport> answer = new CompletableFuture<>();
+    NodeStreams.Stream stream =
+        host.nodes()
+            .streams()
+            .open(
+                NO_NODE,
+                new TaskRequest.Meter(query),
+                0,
+                part -> {
+                  if (part instanceof FromTask.Summed summed) {
+                    answer.complete(summed.report());
+                  } else if (part instanceof FromTask.End end
+                      && end.outcome() instanceof Outcome.Failed failed) {
+                    answer.completeExceptionally(unavailable(failed.text()));
+                  }
+                });
+    Timer limit =
+        host.taskAccess()
+            .after(
+                LIMIT,
+                () -> {
+                  stream.send(new ToTask.Cancel());
+                  answer.completeExceptionally(
+                      unavailable("the leader does not answer; try again"));
+                });
+    return answer.whenComplete((report, failure) -> limit.cancel());
+  }
+
+  private static UnavailableException unavailable(String why) {
+    return new UnavailableException("usage cannot be told now: " + why);
+  }
+}

@@ -1,0 +1,100 @@
+package io.swarm4j.process;
+
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.Container.Usage;
+import io.swarm4j.process.ProcFs.Accounted;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the processes of tasks. Questions that arrive together share one pass over the process
+ * table. Thread-safe.
+ */
+final class ProcessMeter {
+  private final BlockingWork work;
+  private CompletableFuture<?> running = CompletableFuture.completedFuture(null);
+  private @Nullable CompletableFuture<Table> next;
+
+  ProcessMeter(BlockingWork work) {
+    this.work = work;
+  }
+
+  /**
+   * What a process, its descendants and its session use, with the children that they have reaped.
+   */
+  CompletableFuture<Usage> measure(Process leader) {
+    return table().thenApply(table -> table.isEmpty() ? portably(leader) : table.of(leader));
+  }
+
+  /** A pass that begins after this call. */
+  private synchronized CompletableFuture<Table> table() {
+    if (next == null || next.isDone()) {
+      next = running.exceptionally(failure -> null).thenCompose(done -> work.call(this::read));
+      running = next;
+    }
+    return next;
+  }
+
+  private Table read() {
+    synchronized (this) {
+      next = null;
+    }
+    return new Table(ProcFs.accounts());
+  }
+
+  private static Usage portably(Process leader) {
+    List<ProcessHandle> tree =
+        Stream.concat(Stream.of(leader.toHandle()), leader.descendants())
+            .filter(ProcessHandle::isAlive)
+            .toList();
+    long nanos =
+        tree.stream()
+            .mapToLong(handle -> handle.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
+            .sum();
+    return new Usage(nanos, 0, tree.size());
+  }
+
+  private static final class Table {
+    private final Map<Long, Accounted> byPid = new HashMap<>();
+
+    /** For each process, its children and the members of the session that it leads. */
+    private final Map<Long, List<Long>> below = new HashMap<>();
+
+    Table(List<Accounted> all) {
+      for (Accounted process : all) {
+        byPid.put(process.pid(), process);
+        below.computeIfAbsent(process.parent(), pid -> new ArrayList<>()).add(process.pid());
+        below.computeIfAbsent(process.session(), pid -> new ArrayList<>()).add(process.pid());
+      }
+    }
+
+    boolean isEmpty() {
+      return byPid.isEmpty();
+    }
+
+    Usage of(Process leader) {
+      long nanos = 0;
+      long bytes = 0;
+      Set<Long> members = new HashSet<>();
+      ArrayDeque<Long> open = new ArrayDeque<>(List.of(leader.pid()));
+      for (Long pid = open.poll(); pid != null; pid = open.poll()) {
+        Accounted process = byPid.get(pid);
+        if (process != null && members.add(pid)) {
+          nanos += process.cpuNanos();
+          bytes += ProcFs.residentBytes(pid);
+          open.addAll(below.getOrDefault(pid, List.of()));
+        }
+      }
+      return new Usage(nanos, bytes, members.size());
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.FromTask.Cause;
+import io.swarm4j.agent.protocol.FromTask.Outcome;
+import io.swarm4j.agent.protocol.FromTask.Piece;
+import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.io.FilterInputStream;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The node's end of a TCP connection to a task. For use on the agent's loop only. */
+final class ConnectionStream implements TaskStreams.OpenStream {
+  /** How long a task may take to read what a client has sent before it closed. */
+  private static final Duration LINGER = Duration.ofSeconds(10);
+
+  private final Loop loop;
+  private final int port;
+  private final NodeMeter meter;
+  private final OutputSender<Piece> outlet;
+  private final InputPipe input;
+  private final CompletableFuture<Void> delivered = new CompletableFuture<>();
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
+  private boolean inputEnded;
+
+  ConnectionStream(Loop loop, long credit, Consumer<FromTask> out, int port, NodeMeter meter) {
+    this.loop = loop;
+    this.port = port;
+    this.meter = meter;
+    this.outlet =
+        new OutputSender<>(loop, credit, piece -> piece.bytes().length, FromTask.Output::new, out);
+    this.input =
+        new InputPipe(bytes -> loop.execute(() -> out.accept(new FromTask.InputCredit(bytes))));
+  }
+
+  @Override
+  public void start(Container container) {
+    container
+        .connect(port, new ExecStreams(new Input(), new Output(), OutputStream.nullOutputStream()))
+        .whenCompleteAsync(
+            (connection, failure) -> {
+              if (failure == null) {
+                connected(container, connection);
+              } else {
+                ended(failure);
+              }
+            },
+            loop);
+  }
+
+  private void connected(Container container, Interaction connection) {
+    Runnable uncount = meter.connected(container);
+    var unused =
+        over.thenRun(
+            () -> {
+              connection.close();
+              input.close();
+              uncount.run();
+            });
+    outlet.mark(new FromTask.Connected());
+    connection.exit().whenCompleteAsync((code, failure) -> ended(failure), loop);
+  }
+
+  private void ended(@Nullable Throwable failure) {
+    over.complete(null);
+    outlet.mark(
+        new FromTask.End(
+            failure == null
+                ? new Outcome.Done()
+                : new Outcome.Failed(Cause.REFUSED, TaskStreams.text(failure))));
+  }
+
+  @Override
+  public void hear(ToTask part) {
+    if (part instanceof ToTask.Credit more) {
+      outlet.grant(more.bytes());
+    } else if (part instanceof ToTask.Input more) {
+      input.feed(more.bytes());
+    } else if (part instanceof ToTask.InputEnd) {
+      inputEnded = true;
+      input.end();
+    }
+  }
+
+  @Override
+  public void cancel() {
+    outlet.close();
+    if (!inputEnded || delivered.isDone()) {
+      over.complete(null);
+      return;
+    }
+    Timer linger = loop.schedule(LINGER, () -> over.complete(null));
+    var unused =
+        delivered.thenRunAsync(
+            () -> {
+              linger.cancel();
+              over.complete(null);
+            },
+            loop);
+  }
+
+  /** The runtime closes it once the task has got all of it. */
+  private final class Input extends FilterInputStream {
+    Input() {
+      super(input);
+    }
+
+    @Override
+    public void close() {
+      delivered.complete(null);
+    }
+  }
+
+  private final class Output extends OutputStream {
+    @Override
+    public void write(int value) {
+      write(new byte[] {(byte) value}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) {
+      if (length > 0) {
+        put(Arrays.copyOfRange(bytes, offset, offset + length));
+      }
+    }
+
+    @Override
+    public void close() {
+      put(new byte[0]);
+    }
+
+    private void put(byte[] bytes) {
+      outlet.put(new Piece(LogSink.Stream.STDOUT, bytes));
+    }
+  }
+}

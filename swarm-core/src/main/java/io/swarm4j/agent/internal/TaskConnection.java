@@ -1,0 +1,101 @@
+package io.swarm4j.agent.internal;
+
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.ExecStreams;
+import io.swarm4j.agent.Interaction;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Connects streams to a TCP port of a task on this machine; see {@code Container.connect}. */
+public final class TaskConnection {
+  private static final int CONNECT_MILLIS = 5_000;
+  private static final int CHUNK = 32 * 1024;
+
+  private TaskConnection() {}
+
+  /**
+   * For a task that shares the network of its machine, where other programs may listen on all
+   * addresses. Blocks.
+   *
+   * @param own where the task would listen on {@code port}
+   * @param known whether the port is known to be the task's
+   */
+  public static Interaction openShared(
+      InetSocketAddress own, int port, boolean known, ExecStreams streams, BlockingWork work)
+      throws IOException {
+    if (!known && !ListeningSockets.includeOwn(own)) {
+      throw new ConnectException(
+          "it is not known to listen on port " + port + "; declare the port in its spec or image");
+    }
+    return open(null, own, streams, work);
+  }
+
+  /**
+   * Connects, and copies in both directions on two threads. Blocks.
+   *
+   * @param source null for the address that the routes choose
+   */
+  public static Interaction open(
+      @Nullable InetAddress source,
+      InetSocketAddress target,
+      ExecStreams streams,
+      BlockingWork work)
+      throws IOException {
+    Socket socket = new Socket(Proxy.NO_PROXY);
+    try {
+      if (source != null) {
+        socket.bind(new InetSocketAddress(source, 0));
+      }
+      socket.setTcpNoDelay(true);
+      socket.connect(target, CONNECT_MILLIS);
+    } catch (IOException refused) {
+      socket.close();
+      throw refused;
+    }
+    CompletableFuture<Integer> sent = work.call(() -> send(streams.stdin(), socket));
+    CompletableFuture<Integer> exit =
+        work.call(() -> receive(socket, streams.stdout()))
+            .thenCompose(received -> sent)
+            .whenComplete((done, failure) -> close(socket));
+    return Interaction.of(exit, () -> close(socket));
+  }
+
+  private static int send(InputStream input, Socket socket) {
+    try (input) {
+      copy(input, socket.getOutputStream());
+      socket.shutdownOutput();
+      return 0;
+    } catch (IOException closedByTask) {
+      return 1; // what the task has sent before is still delivered
+    }
+  }
+
+  private static int receive(Socket socket, OutputStream output) throws IOException {
+    copy(socket.getInputStream(), output);
+    output.close();
+    return 0;
+  }
+
+  private static void copy(InputStream from, OutputStream to) throws IOException {
+    byte[] chunk = new byte[CHUNK];
+    for (int count = from.read(chunk); count >= 0; count = from.read(chunk)) {
+      to.write(chunk, 0, count);
+    }
+  }
+
+  private static void close(Socket socket) {
+    try {
+      socket.close();
+    } catch (IOException broken) {
+      // it is closed all the same
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package io.swarm4j.dispatcher;
+
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.FromTask.Cause;
+import io.swarm4j.agent.protocol.FromTask.Outcome;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.agent.protocol.ToTask;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.store.Store;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Withdraws and drains the TCP connections that managers open to tasks, as a balancer does with its
+ * own: a task that is to stop gets no new one, and its stop waits for the others. Thread-safe.
+ */
+final class TaskConnections {
+  private final Store store;
+  private final Loop loop;
+  private final NodeStreams streams;
+  private final Map<TaskId, Open> open = new HashMap<>();
+
+  private static final class Open {
+    final CompletableFuture<Void> drained = new CompletableFuture<>();
+    Duration drain = Duration.ZERO;
+    int count;
+  }
+
+  TaskConnections(Store store, Loop loop, NodeStreams streams) {
+    this.store = store;
+    this.loop = loop;
+    this.streams = streams;
+  }
+
+  NodeStreams.Stream open(
+      NodeId node, TaskRequest.Connect request, long credit, Consumer<FromTask> receiver) {
+    Runnable closed = count(request); // first, so that a stop sees it or it sees the stop
+    Task task = store.view().task(request.task());
+    if (task == null || !task.isDesiredAlive()) {
+      closed.run();
+      receiver.accept(new FromTask.End(new Outcome.Failed(Cause.REFUSED, "it is being stopped")));
+      return part -> {};
+    }
+    NodeStreams.Stream stream =
+        streams.open(
+            node,
+            request,
+            credit,
+            part -> {
+              if (part instanceof FromTask.End) {
+                closed.run();
+              }
+              receiver.accept(part);
+            });
+    return part -> {
+      stream.send(part);
+      if (part instanceof ToTask.Cancel) {
+        closed.run();
+      }
+    };
+  }
+
+  private synchronized Runnable count(TaskRequest.Connect request) {
+    Open those = open.computeIfAbsent(request.task(), task -> new Open());
+    those.count++;
+    those.drain = request.drain();
+    AtomicBoolean closed = new AtomicBoolean();
+    return () -> {
+      if (closed.compareAndSet(false, true) && wasLast(request.task(), those)) {
+        those.drained.complete(null);
+      }
+    };
+  }
+
+  private synchronized boolean wasLast(TaskId task, Open those) {
+    return --those.count == 0 && open.remove(task, those);
+  }
+
+  /** Completes once a task has no connection, or its time to drain is over. */
+  synchronized CompletableFuture<Void> drained(TaskId task) {
+    Open those = open.get(task);
+    if (those == null) {
+      return CompletableFuture.completedFuture(null);
+    }
+    loop.schedule(those.drain, () -> those.drained.complete(null));
+    return those.drained;
+  }
+}

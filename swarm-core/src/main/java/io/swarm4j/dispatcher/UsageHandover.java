@@ -1,0 +1,128 @@
+package io.swarm4j.dispatcher;
+
+import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.orchestrator.ControlLoop;
+import io.swarm4j.store.State;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Carries the totals that are not stored from one leader to the next, without the log. A leader
+ * answers with a total only once a majority of the managers has it in memory, and a new leader only
+ * once a majority has registered, with which their agents bring what they remember. Lives as long
+ * as one leadership; for use on the manager's loop only.
+ */
+final class UsageHandover {
+  private static final Duration CONFIRMATION = Duration.ofMillis(500);
+  private static final Duration REGISTRATION = Duration.ofSeconds(5);
+  private static final Duration LOOK = Duration.ofMillis(100);
+
+  private final Loop loop;
+  private final ControlLoop writes;
+  private final NodeStreams streams;
+  private final UsageLedger ledger;
+  private final Instant ledSince;
+  private boolean received;
+
+  UsageHandover(Loop loop, ControlLoop writes, NodeStreams streams, UsageLedger ledger) {
+    this.loop = loop;
+    this.writes = writes;
+    this.streams = streams;
+    this.ledger = ledger;
+    this.ledSince = loop.now();
+  }
+
+  Instant ledSince() {
+    return ledSince;
+  }
+
+  /** Completes once this leader knows what earlier ones have answered. */
+  CompletionStage<Void> received() {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    look(done, loop.now().plus(REGISTRATION));
+    return done;
+  }
+
+  private void look(CompletableFuture<Void> done, Instant end) {
+    if (received) {
+      done.complete(null);
+      return;
+    }
+    writes
+        .submit(UsageHandover::haveRegistered)
+        .whenComplete(
+            (have, failure) -> {
+              if (failure != null) {
+                done.completeExceptionally(failure);
+              } else if (have) {
+                received = true;
+                done.complete(null);
+              } else if (loop.now().isBefore(end)) {
+                loop.schedule(LOOK, () -> look(done, end));
+              } else {
+                done.completeExceptionally(
+                    new UnavailableException(
+                        "the new leader has not heard from the other managers yet; try again"));
+              }
+            });
+  }
+
+  /** A majority, or all that still can. */
+  private static boolean haveRegistered(State state) {
+    List<NodeState> states = managers(state).stream().map(node -> node.status().state()).toList();
+    return !states.contains(NodeState.UNKNOWN)
+        || 2 * states.stream().filter(NodeState.READY::equals).count() > states.size();
+  }
+
+  /** Completes once a majority of the managers remembers the totals, or else they are stored. */
+  CompletionStage<Void> share(State state, List<Sample> totals) {
+    if (totals.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<Node> managers = managers(state);
+    CompletableFuture<Boolean> confirmed = new CompletableFuture<>();
+    AtomicInteger lacking = new AtomicInteger(managers.size() / 2 + 1);
+    TaskRequest remember = new TaskRequest.Meter(new UsageRequest.Remember(totals));
+    for (Node node : managers) {
+      if (node.description().featureLevel() >= UsageSurvey.LEVEL) {
+        streams.open(
+            node.id(),
+            remember,
+            0,
+            part -> {
+              if (part.equals(new FromTask.End(new FromTask.Outcome.Done()))
+                  && lacking.decrementAndGet() == 0) {
+                confirmed.complete(true);
+              }
+            });
+      }
+    }
+    Timer limit = loop.schedule(CONFIRMATION, () -> confirmed.complete(false));
+    return confirmed.thenComposeAsync(
+        remembered -> {
+          limit.cancel();
+          return remembered
+              ? CompletableFuture.completedFuture(null)
+              : writes.offer(ledger::checkpoint);
+        },
+        loop);
+  }
+
+  private static List<Node> managers(State state) {
+    return state.nodes().stream().filter(node -> node.role() == NodeRole.MANAGER).toList();
+  }
+}

@@ -1,0 +1,260 @@
+package io.swarm4j.dispatcher;
+
+import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's books of cumulative usage: the stored {@link UsageAccount}s, and in memory those
+ * that samples have raised since.
+ *
+ * <p>An account is stored when its task ends, and at a checkpoint a minute after a sample. When a
+ * task or service is deleted, its account is added to that of its service or scope in one
+ * transaction, so sums stay the same. Until an upgrade is finished nothing is stored, because a
+ * question must not raise the swarm's feature level. For use on the manager's loop only.
+ */
+final class UsageLedger implements Reconciler {
+  private static final Duration CHECKPOINT = Duration.ofMinutes(1);
+
+  /** Of so many deleted tasks, connections that a balancer reports late are still counted. */
+  private static final int MOST_DELETED = 10_000;
+
+  private final Map<UsageAccountId, UsageAccount> unstored = new LinkedHashMap<>();
+  private final Set<UsageAccountId> due = new LinkedHashSet<>();
+  private final Map<TaskId, Owner> deleted = new LinkedHashMap<>();
+  private @Nullable Control control;
+  private boolean checkpointPlanned;
+
+  /** Who pays for a task. */
+  private record Owner(ServiceId service, String scope, UsageAccountId scopeAccount) {}
+
+  @Override
+  public void begin(Control newControl, Transaction tx) {
+    control = newControl;
+    for (UsageAccount account : tx.usageAccounts()) {
+      if (isClosed(tx, account)) {
+        due.add(account.id());
+      }
+    }
+  }
+
+  /**
+   * Takes samples in.
+   *
+   * @param node who has measured, and is believed about the totals of its own tasks only; null for
+   *     totals that an earlier leader has accepted
+   * @param store whether to store them now instead of at the checkpoint
+   * @return the totals that have changed and are not stored now
+   */
+  List<Sample> take(Transaction tx, @Nullable NodeId node, List<Sample> samples, boolean store) {
+    List<Sample> changed = new ArrayList<>();
+    for (Sample sample : samples) {
+      Task task = tx.task(sample.task());
+      long added = Math.max(0, sample.newConnections());
+      if (task == null) {
+        addLate(tx, deleted.get(sample.task()), added);
+        continue;
+      }
+      UsageAccount before = accountOf(tx, task);
+      boolean believed = node == null || node.equals(task.nodeId());
+      long nanos = believed ? Math.max(0, sample.cpuNanos() - before.cpuNanos()) : 0;
+      added += believed ? Math.max(0, sample.connections() - before.connections()) : 0;
+      if (nanos > 0 || added > 0) {
+        UsageAccount after = before.plus(nanos, added);
+        unstored.put(after.id(), after);
+        if (store || task.state().isTerminal()) {
+          due.add(after.id());
+        } else {
+          changed.add(Sample.ofTotals(task.id(), after.cpuNanos(), after.connections()));
+          planCheckpoint();
+        }
+      }
+    }
+    settleDue(tx);
+    return changed;
+  }
+
+  private void addLate(Transaction tx, @Nullable Owner owner, long connections) {
+    if (owner != null
+        && connections > 0
+        && owner.scopeAccount().equals(scopeAccount(tx, owner.scope()))) {
+      add(tx, owner.service(), owner.scope(), 0, connections);
+    }
+  }
+
+  private void planCheckpoint() {
+    if (!checkpointPlanned && control != null) {
+      checkpointPlanned = true;
+      control.after(
+          CHECKPOINT,
+          tx -> {
+            checkpointPlanned = false;
+            checkpoint(tx);
+          });
+    }
+  }
+
+  /** Stores all accounts; in further transactions if they are many. */
+  void checkpoint(Transaction tx) {
+    due.addAll(unstored.keySet());
+    settleDue(tx);
+  }
+
+  /** The account of a task, which may be empty. */
+  UsageAccount accountOf(State state, Task task) {
+    UsageAccountId id = UsageAccountId.of(task.id());
+    UsageAccount known = find(state, id);
+    return known != null
+        ? known
+        : new UsageAccount(id, Meta.NEW.in(task.scope()), task.serviceId(), task.id(), 0, 0);
+  }
+
+  /** The accounts of a scope, or with null of all. */
+  Collection<UsageAccount> accounts(State state, @Nullable String scope) {
+    Map<UsageAccountId, UsageAccount> all = new LinkedHashMap<>();
+    (scope == null ? state : state.in(scope))
+        .usageAccounts()
+        .forEach(one -> all.put(one.id(), one));
+    for (UsageAccount newer : unstored.values()) {
+      if (scope == null || scope.equals(newer.scope())) {
+        all.put(newer.id(), newer);
+      }
+    }
+    return all.values();
+  }
+
+  private @Nullable UsageAccount find(State state, UsageAccountId id) {
+    UsageAccount newer = unstored.get(id);
+    return newer != null ? newer : state.usageAccount(id);
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    for (Change change : changes) {
+      if (change.after() instanceof Task task) {
+        if (!unstored.isEmpty() && task.state().isTerminal()) {
+          due.add(UsageAccountId.of(task.id()));
+        }
+      } else if (change.after() instanceof Cluster) {
+        due.addAll(unstored.keySet()); // its upgrade may be finished now
+      } else if (change.before() instanceof Task task) {
+        noteDeleted(tx, task);
+        closeAccount(tx, UsageAccountId.of(task.id()));
+      } else if (change.after() == null && change.before() instanceof Service service) {
+        closeAccount(tx, UsageAccountId.of(service.id()));
+      }
+    }
+    settleDue(tx);
+  }
+
+  private void closeAccount(Transaction tx, UsageAccountId id) {
+    if (find(tx, id) != null) {
+      due.add(id);
+    }
+  }
+
+  private void noteDeleted(Transaction tx, Task task) {
+    UsageAccountId scope = task.attachments().isEmpty() ? null : scopeAccount(tx, task.scope());
+    if (scope != null) {
+      deleted.put(task.id(), new Owner(task.serviceId(), task.scope(), scope));
+      if (deleted.size() > MOST_DELETED) {
+        deleted.remove(deleted.keySet().iterator().next());
+      }
+    }
+  }
+
+  private void settleDue(Transaction tx) {
+    for (Iterator<UsageAccountId> i = due.iterator(); i.hasNext() && !tx.isFull(); ) {
+      UsageAccountId id = i.next();
+      i.remove();
+      UsageAccount account = find(tx, id);
+      if (account == null) {
+        continue;
+      }
+      if (isClosed(tx, account)) {
+        unstored.remove(id);
+        tx.delete(id);
+        add(tx, account.service(), account.scope(), account.cpuNanos(), account.connections());
+      } else if (unstored.containsKey(id)) {
+        store(tx, account);
+      }
+    }
+    if (!due.isEmpty() && control != null) {
+      control.again();
+    }
+  }
+
+  /** Whether its task or service is gone, or its scope is being removed. */
+  private static boolean isClosed(State state, UsageAccount account) {
+    if (account.task() != null && state.task(account.task()) == null) {
+      return true;
+    }
+    return (account.service() != null && state.service(account.service()) == null)
+        || scopeAccount(state, account.scope()) == null;
+  }
+
+  /** Adds to a service's account; to the scope's if the service is gone. */
+  private void add(
+      Transaction tx, @Nullable ServiceId service, String scope, long nanos, long connections) {
+    UsageAccountId ofScope = scopeAccount(tx, scope);
+    if (ofScope == null) {
+      return;
+    }
+    ServiceId owner = service != null && tx.service(service) != null ? service : null;
+    UsageAccountId id = owner == null ? ofScope : UsageAccountId.of(owner);
+    UsageAccount known = find(tx, id);
+    UsageAccount before =
+        known != null ? known : new UsageAccount(id, Meta.NEW.in(scope), owner, null, 0, 0);
+    store(tx, before.plus(nanos, connections));
+  }
+
+  /** Null for a scope that is removed: its accounts go with it. */
+  private static @Nullable UsageAccountId scopeAccount(State state, String name) {
+    if (name.isEmpty()) {
+      return UsageAccountId.DEFAULT_SCOPE;
+    }
+    Scope scope = state.scopeNamed(name);
+    return scope == null || scope.isRemoved() ? null : UsageAccountId.of(scope.id());
+  }
+
+  private void store(Transaction tx, UsageAccount account) {
+    if (tx.cluster().featureLevel() < UsageSurvey.LEVEL) {
+      unstored.put(account.id(), account);
+    } else {
+      unstored.remove(account.id());
+      tx.put(account);
+    }
+  }
+
+  @Override
+  public void end() {
+    control = null;
+    checkpointPlanned = false;
+    unstored.clear();
+    due.clear();
+    deleted.clear();
+  }
+}

@@ -1,0 +1,285 @@
+package io.swarm4j.dispatcher;
+
+import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.agent.internal.UsageRequest;
+import io.swarm4j.agent.protocol.FromTask;
+import io.swarm4j.agent.protocol.FromTask.Outcome;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.agent.protocol.TaskRequest;
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.Usage;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageReport;
+import io.swarm4j.model.UsageReport.Missing;
+import io.swarm4j.orchestrator.ControlLoop;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One question for usage on the leader: it asks each node once, enters the samples in the {@link
+ * UsageLedger}, and answers from there. For use on the manager's loop only.
+ */
+final class UsageSurvey {
+  static final int LEVEL = 3;
+  private static final Duration RETRY = Duration.ofMillis(100);
+
+  private final UsageRequest.Sum query;
+  private final Loop loop;
+  private final ControlLoop writes;
+  private final NodeStreams streams;
+  private final UsageLedger ledger;
+  private final UsageHandover handover;
+  private final Instant at;
+  private final Instant awaitNodesUntil;
+  private final Map<NodeId, List<TaskId>> asked = new LinkedHashMap<>();
+  private final Set<NodeId> waiting = new LinkedHashSet<>();
+  private final Map<NodeId, List<Sample>> samples = new LinkedHashMap<>();
+  private final Map<NodeId, Missing> missing = new LinkedHashMap<>();
+  private final CompletableFuture<Void> heard = new CompletableFuture<>();
+  private boolean concluded;
+  private CompletionStage<Void> remembered = CompletableFuture.completedFuture(null);
+
+  UsageSurvey(
+      UsageRequest.Sum query,
+      Loop loop,
+      ControlLoop writes,
+      NodeStreams streams,
+      UsageLedger ledger,
+      UsageHandover handover) {
+    this.handover = handover;
+    this.query = query;
+    this.loop = loop;
+    this.writes = writes;
+    this.streams = streams;
+    this.ledger = ledger;
+    this.at = loop.now();
+    this.awaitNodesUntil = handover.ledSince().plus(UsageRequest.LIMIT); // they are connecting
+  }
+
+  /** Completes once all that the answer rests on is committed; fails if leadership ends before. */
+  CompletionStage<UsageReport> run(State state) {
+    for (Task task : tasks(state)) {
+      if (task.nodeId() != null && task.holdsNode()) {
+        asked.computeIfAbsent(task.nodeId(), node -> new ArrayList<>()).add(task.id());
+      }
+    }
+    List<Node> nodes =
+        state.nodes().stream()
+            .filter(node -> asked.containsKey(node.id()) || mayBalance(node))
+            .toList();
+    nodes.forEach(node -> waiting.add(node.id()));
+    Timer limit =
+        loop.schedule(
+            UsageRequest.LIMIT,
+            () -> nodes.forEach(node -> failed(node, "did not answer in time")));
+    nodes.forEach(this::ask);
+    if (nodes.isEmpty()) {
+      heard.complete(null);
+    }
+    return heard.thenCompose(
+        done -> {
+          limit.cancel();
+          return writes
+              .submit(this::conclude)
+              .thenCompose(report -> remembered.thenApply(everywhere -> report));
+        });
+  }
+
+  private static boolean mayBalance(Node node) {
+    return node.role() == NodeRole.MANAGER || node.description().relay() != null;
+  }
+
+  private void ask(Node node) {
+    if (node.status().state() == NodeState.DOWN) {
+      failed(node, "is down");
+    } else if (node.description().featureLevel() < LEVEL) {
+      failed(node, "runs a release before 0.3.0, which reports no usage");
+    } else {
+      UsageRequest measure = new UsageRequest.Measure(asked.getOrDefault(node.id(), List.of()));
+      streams.open(
+          node.id(),
+          new TaskRequest.Meter(measure),
+          0,
+          part -> loop.execute(() -> hear(node, part)));
+    }
+  }
+
+  private void hear(Node node, FromTask part) {
+    if (part instanceof FromTask.Measured measured) {
+      if (samples.putIfAbsent(node.id(), measured.samples()) != null) {
+        return; // the message has come twice
+      }
+      if (concluded) { // late, but no other sample has these connections
+        writes.offer(
+            tx -> {
+              var unused =
+                  handover.share(tx, ledger.take(tx, node.id(), measured.samples(), false));
+            });
+        return;
+      }
+      List<TaskId> silent = new ArrayList<>(asked.getOrDefault(node.id(), List.of()));
+      silent.retainAll(Set.copyOf(measured.silent()));
+      answered(node, "got no figures from its runtime in time", silent);
+    } else if (part instanceof FromTask.End end && end.outcome() instanceof Outcome.Failed) {
+      if (waiting.contains(node.id()) && loop.now().isBefore(awaitNodesUntil)) {
+        loop.schedule(RETRY, () -> ask(node));
+      } else {
+        failed(node, "is not connected to the leader");
+      }
+    }
+  }
+
+  private void failed(Node node, String why) {
+    answered(node, why, asked.getOrDefault(node.id(), List.of()));
+  }
+
+  private void answered(Node node, String why, List<TaskId> unmeasured) {
+    if (!waiting.remove(node.id())) {
+      return;
+    }
+    if (!unmeasured.isEmpty()) {
+      String reason = "node " + node.hostname() + " " + why;
+      missing.put(node.id(), new Missing(node.id(), reason, unmeasured));
+    }
+    if (waiting.isEmpty()) {
+      heard.complete(null);
+    }
+  }
+
+  private UsageReport conclude(Transaction tx) {
+    concluded = true;
+    List<Sample> changed = new ArrayList<>();
+    samples.forEach((node, its) -> changed.addAll(ledger.take(tx, node, its, false)));
+    if (query.checkpoint()) {
+      ledger.checkpoint(tx);
+    } else {
+      remembered = handover.share(tx, changed);
+    }
+    return report(tx);
+  }
+
+  private List<Task> tasks(State state) {
+    if (query.task() != null) {
+      Task task = state.task(query.task());
+      return task == null ? List.of() : List.of(task);
+    }
+    return query.service() != null ? state.tasksOf(query.service()) : within(state).tasks();
+  }
+
+  private State within(State state) {
+    return query.scope() == null ? state : state.in(query.scope());
+  }
+
+  private UsageReport report(State state) {
+    Sums sums = new Sums(state);
+    Map<TaskId, Usage> present = present(state);
+    Map<TaskId, Usage> tasks = new LinkedHashMap<>();
+    for (Task task : tasks(state)) {
+      Usage usage = cumulative(ledger.accountOf(state, task));
+      usage = usage.plus(present.getOrDefault(task.id(), Usage.NONE));
+      tasks.put(task.id(), usage);
+      sums.add(task.scope(), task.serviceId(), usage);
+    }
+    if (query.task() == null) {
+      for (UsageAccount account : ledger.accounts(state, query.scope())) {
+        if (!tasks.containsKey(account.task())
+            && (query.service() == null || query.service().equals(account.service()))) {
+          sums.add(account.scope(), account.service(), cumulative(account));
+        }
+      }
+    }
+    List<Missing> gaps = new ArrayList<>();
+    for (Missing gap : missing.values()) {
+      List<TaskId> started = gap.tasks().stream().filter(id -> mayRun(state.task(id))).toList();
+      if (!started.isEmpty()) {
+        gaps.add(new Missing(gap.node(), gap.reason(), started));
+      }
+    }
+    return new UsageReport(at, sums.total, sums.scopes, sums.services, tasks, gaps);
+  }
+
+  private static boolean mayRun(@Nullable Task task) {
+    return task != null
+        && task.holdsNode()
+        && (task.state().isAfter(TaskState.READY) || task.desiredState().isAfter(TaskState.READY));
+  }
+
+  /** The figures of this moment; several nodes may have connections to one task. */
+  private Map<TaskId, Usage> present(State state) {
+    Map<TaskId, Usage> present = new HashMap<>();
+    samples.forEach(
+        (node, its) -> {
+          for (Sample sample : its) {
+            Task task = state.task(sample.task());
+            if (task != null && task.holdsNode()) {
+              boolean own = node.equals(task.nodeId());
+              long memory = own ? sample.memoryBytes() : 0;
+              long processes = own ? sample.processes() : 0;
+              Usage now = new Usage(Duration.ZERO, memory, processes, sample.open(), 0);
+              present.merge(task.id(), now, Usage::plus);
+            }
+          }
+        });
+    return present;
+  }
+
+  private static Usage cumulative(UsageAccount account) {
+    return new Usage(Duration.ofNanos(account.cpuNanos()), 0, 0, 0, account.connections());
+  }
+
+  /** The sums of the scopes and services that were asked for. */
+  private final class Sums {
+    final Map<String, Usage> scopes = new LinkedHashMap<>();
+    final Map<ServiceId, Usage> services = new LinkedHashMap<>();
+    Usage total = Usage.NONE;
+
+    Sums(State state) {
+      if (query.service() != null) {
+        services.put(query.service(), Usage.NONE);
+      } else if (query.task() == null) {
+        for (Service service : within(state).services()) {
+          if (!service.isRemoved() && !GuestServices.isGuest(service.spec())) {
+            services.put(service.id(), Usage.NONE);
+          }
+        }
+        scopes.put(query.scope() == null ? "" : query.scope(), Usage.NONE);
+        if (query.scope() == null) {
+          state.scopes().stream()
+              .filter(scope -> !scope.isRemoved())
+              .forEach(scope -> scopes.put(scope.name(), Usage.NONE));
+        }
+      }
+    }
+
+    void add(String scope, @Nullable ServiceId service, Usage usage) {
+      total = total.plus(usage);
+      scopes.computeIfPresent(scope, (name, sum) -> sum.plus(usage));
+      if (service != null) {
+        services.computeIfPresent(service, (id, sum) -> sum.plus(usage));
+      }
+    }
+  }
+}
