@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  *     feature level than the swarm has
  * @param dataPathAddress where other nodes send the packets of overlays, and probes of that path;
  *     empty if they send to the address in its status, and it takes no probes
+ * @param ownRanges the addresses of its host, and the subnets of its engine's bridges; they are
+ *     closed to the tasks of named scopes
  */
 @RecordBuilder
 public record NodeDescription(
@@ -47,7 +49,8 @@ public record NodeDescription(
     @Nullable Images images,
     List<Subnet> hostSubnets,
     List<Payload> declared,
-    String dataPathAddress)
+    String dataPathAddress,
+    List<Subnet> ownRanges)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -143,7 +146,8 @@ public record NodeDescription(
         null,
         List.of(),
         List.of(),
-        "");
+        "",
+        List.of());
   }
 
   public NodeDescription {
@@ -156,6 +160,7 @@ public record NodeDescription(
     declared = Copies.list(declared);
     stuckRemovals = Copies.list(stuckRemovals);
     hostSubnets = Copies.list(hostSubnets);
+    ownRanges = Copies.list(ownRanges);
     dataPathAddress = Copies.or(dataPathAddress, "");
     trouble = Copies.or(trouble, "");
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,12 +71,15 @@ final class EngineNetworks {
   /**
    * The subnets of the networks that others have made, each with the network's name. For any
    * thread.
+   *
+   * @param driver which networks count
    */
-  Map<Subnet, String> foreignSubnets() {
+  Map<Subnet, String> foreignSubnets(Predicate<String> driver) {
     Map<Subnet, String> found = new TreeMap<>(Comparator.comparing(Subnet::toString));
     for (Network network : engine.calls().listNetworksCmd().exec()) {
       Ipam ipam = network.getIpam();
       if (!network.getName().startsWith(KernelDocker.NETWORK_PREFIX)
+          && driver.test(network.getDriver())
           && ipam != null
           && ipam.getConfig() != null) {
         ipam.getConfig().stream()

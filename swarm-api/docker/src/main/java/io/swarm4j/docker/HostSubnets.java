@@ -1,11 +1,13 @@
 package io.swarm4j.docker;
 
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.store.View;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,8 @@ final class HostSubnets {
 
   private List<Subnet> routes = List.of();
   private Map<Subnet, String> engineNetworks = Map.of();
+  private List<Subnet> addresses = List.of();
+  private List<Subnet> bridges = List.of();
   private Supplier<View> states = () -> View.EMPTY;
   private String conflicts = "";
 
@@ -59,9 +63,25 @@ final class HostSubnets {
     }
   }
 
-  /** The engine has these subnets now, each with the name of its network. */
-  synchronized void engineNetworks(Map<Subnet, String> found) {
+  /** The host has these addresses now. */
+  synchronized void addresses(List<Ip> found) {
+    addresses =
+        found.stream()
+            .distinct()
+            .sorted()
+            .limit(MOST)
+            .map(ip -> new Subnet(ip, ip.isV4() ? 32 : 128))
+            .toList();
+  }
+
+  /**
+   * The engine has these subnets now, each with the name of its network.
+   *
+   * @param ofBridges those of them that are on the host alone
+   */
+  synchronized void engineNetworks(Map<Subnet, String> found, Collection<Subnet> ofBridges) {
     engineNetworks = found;
+    bridges = List.copyOf(ofBridges);
   }
 
   /** Adds the subnets and their conflicts to what the node says of itself. */
@@ -75,6 +95,7 @@ final class HostSubnets {
     conflicts = found;
     return description
         .withHostSubnets(all)
+        .withOwnRanges(Stream.concat(addresses.stream(), bridges.stream()).toList())
         .withTrouble(
             Stream.of(description.trouble(), found)
                 .filter(text -> !text.isEmpty())

@@ -179,7 +179,9 @@ final class KernelNetworking implements ContainerNetworking {
     node.thenAccept(KernelNode::restoreBridges);
     synchronized (survey) { // lest an older answer replaces a newer one
       try {
-        host.engineNetworks(networks.foreignSubnets());
+        host.engineNetworks(
+            networks.foreignSubnets(any -> true),
+            networks.foreignSubnets("bridge"::equals).keySet());
       } catch (RuntimeException unknown) {
         LOG.debug("the engine's networks are listed again when it is back", unknown);
       }

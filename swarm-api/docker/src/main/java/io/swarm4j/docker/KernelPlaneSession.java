@@ -118,6 +118,7 @@ final class KernelPlaneSession {
     try {
       List<Subnet> routes = KernelPlane.hostRoutes(namespace);
       hostSubnets.routes(routes);
+      hostSubnets.addresses(KernelPlane.hostAddresses(namespace));
       pause = pause.plusMillis(routes.size());
     } catch (KernelException unreadable) {
       LOG.debug("the routes of the host are read again", unreadable);

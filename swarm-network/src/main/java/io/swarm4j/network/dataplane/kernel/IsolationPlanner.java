@@ -8,6 +8,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
@@ -17,6 +18,7 @@ import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +51,9 @@ final class IsolationPlanner {
         changed |= routers.remove(service.id()) != null;
         changed |= change.after() != null && note(service);
       } else if (change.before() instanceof Node before && change.after() instanceof Node after) {
-        changed |= !before.status().address().equals(after.status().address());
+        changed |=
+            !before.status().address().equals(after.status().address())
+                || !before.description().ownRanges().equals(after.description().ownRanges());
       }
     }
     return changed;
@@ -100,6 +104,7 @@ final class IsolationPlanner {
     return new Isolation(
         List.copyOf(overlays),
         addressesOfNodes(state),
+        subnetsOfEngines(state),
         mesh.get(),
         portsOfRouters(),
         callers(state, ingress),
@@ -107,12 +112,37 @@ final class IsolationPlanner {
   }
 
   private static List<Ip> addressesOfNodes(State state) {
-    return state.nodes().stream()
-        .flatMap(each -> Stream.of(each.status().address(), each.description().dataPathAddress()))
-        .filter(address -> !address.isEmpty())
-        .map(Ip::parse)
+    Stream<Ip> advertised =
+        state.nodes().stream()
+            .flatMap(
+                each -> Stream.of(each.status().address(), each.description().dataPathAddress()))
+            .filter(address -> !address.isEmpty())
+            .map(Ip::parse);
+    Stream<Ip> others = ownRanges(state).filter(IsolationPlanner::isAddress).map(Subnet::address);
+    return Stream.concat(advertised, others).distinct().toList();
+  }
+
+  private static List<Subnet> subnetsOfEngines(State state) {
+    List<Subnet> widest = new ArrayList<>();
+    ownRanges(state)
+        .filter(range -> !isAddress(range))
         .distinct()
-        .toList();
+        .sorted(Comparator.comparing(Subnet::first).thenComparing(Subnet::prefix))
+        .forEachOrdered(
+            range -> {
+              if (widest.isEmpty() || !widest.get(widest.size() - 1).covers(range)) {
+                widest.add(range);
+              }
+            });
+    return widest;
+  }
+
+  private static Stream<Subnet> ownRanges(State state) {
+    return state.nodes().stream().flatMap(each -> each.description().ownRanges().stream());
+  }
+
+  private static boolean isAddress(Subnet range) {
+    return range.prefix() == (range.address().isV4() ? 32 : 128);
   }
 
   private List<PublishedPort> portsOfRouters() {

@@ -49,8 +49,8 @@ record IsolationTable(Isolation isolation, int port) {
           ANSWER, QUERY, "icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } accept", "drop");
 
   /**
-   * VXLAN may leave for no address: nodes take it at all of theirs, also at those that the swarm
-   * does not know. The last addresses are those of the clouds' metadata services.
+   * VXLAN may leave for no address: nodes take it at all of theirs, also at translated ones that
+   * the swarm does not know. The last addresses are those of the clouds' metadata services.
    */
   private List<String> leaving() {
     return List.of(
@@ -58,6 +58,8 @@ record IsolationTable(Isolation isolation, int port) {
         ANSWER,
         "udp dport " + port + " drop",
         "oifname \"docker*\" drop",
+        "ip daddr @engines drop",
+        "ip6 daddr @engines6 drop",
         "ip daddr @nodes " + TO_ROUTER + " accept",
         "ip daddr @nodes drop",
         "ip6 daddr @nodes6 drop",
@@ -93,6 +95,8 @@ record IsolationTable(Isolation isolation, int port) {
     set("bridges", "ifname", commands);
     set("nodes", "ipv4_addr", commands);
     set("nodes6", "ipv6_addr", commands);
+    set("engines", "ipv4_addr; flags interval", commands);
+    set("engines6", "ipv6_addr; flags interval", commands);
     set("mesh", "inet_proto . inet_service", commands);
     set("routers", "inet_proto . inet_service", commands);
     chain("calls", "", CALLS, commands);
@@ -134,8 +138,8 @@ record IsolationTable(Isolation isolation, int port) {
   List<String> changesTo(IsolationTable next) {
     if (next.isEmpty()) {
       return isEmpty() ? List.of() : removal();
-    } else if (isEmpty()) {
-      return next.create();
+    } else if (isEmpty() || !isolation.engines().equals(next.isolation.engines())) {
+      return next.create(); // nft may refuse a range in the step that deletes one within it
     }
     List<String> commands = new ArrayList<>();
     if (!equals(next)) {
@@ -159,8 +163,17 @@ record IsolationTable(Isolation isolation, int port) {
             "bridges", isolation.overlays().stream().map(vni -> "\"s4jb" + vni + "\"").toList(),
             "nodes", nodes.stream().filter(Ip::isV4).map(Ip::toString).toList(),
             "nodes6", nodes.stream().filter(ip -> !ip.isV4()).map(Ip::toString).toList(),
+            "engines", ranges(true),
+            "engines6", ranges(false),
             "mesh", keys(isolation.mesh()),
             "routers", keys(isolation.routers())));
+  }
+
+  private List<String> ranges(boolean v4) {
+    return isolation.engines().stream()
+        .filter(range -> range.address().isV4() == v4)
+        .map(range -> range.first() + "/" + range.prefix())
+        .toList();
   }
 
   private static List<String> keys(List<PublishedPort> ports) {

@@ -134,6 +134,7 @@ public record KernelConfig(
    *
    * @param overlays the VXLAN identifiers of those overlays that belong to such scopes
    * @param nodes the addresses of all nodes, which these tasks call only at the following ports
+   * @param engines the subnets of the bridges of all engines, none within another
    * @param mesh the ports that are published on all addresses of all nodes
    * @param routers the ports that routers publish in host mode
    * @param callers the addresses of nodes and routers on the ingress network
@@ -142,6 +143,7 @@ public record KernelConfig(
   public record Isolation(
       List<Integer> overlays,
       List<Ip> nodes,
+      List<Subnet> engines,
       List<PublishedPort> mesh,
       List<PublishedPort> routers,
       List<Ip> callers,
@@ -149,12 +151,13 @@ public record KernelConfig(
 
     /** For a node without such tasks. */
     public static final Isolation NONE =
-        new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
+        new Isolation(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), Map.of());
 
     /** Copies all. */
     public Isolation {
       overlays = List.copyOf(overlays);
       nodes = List.copyOf(nodes);
+      engines = List.copyOf(engines);
       mesh = List.copyOf(mesh);
       routers = List.copyOf(routers);
       callers = List.copyOf(callers);
@@ -162,7 +165,7 @@ public record KernelConfig(
     }
 
     Isolation withOverlays(List<Integer> others) {
-      return new Isolation(others, nodes, mesh, routers, callers, links);
+      return new Isolation(others, nodes, engines, mesh, routers, callers, links);
     }
   }
 

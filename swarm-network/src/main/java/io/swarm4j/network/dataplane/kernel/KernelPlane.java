@@ -366,6 +366,21 @@ public final class KernelPlane implements AutoCloseable {
   }
 
   /**
+   * The addresses of a host at which other machines may reach it, but for those on overlays.
+   * Blocks.
+   *
+   * @throws KernelException if they cannot be read
+   */
+  public static List<Ip> hostAddresses(NetworkNamespace host) {
+    return new NamespaceTools(host, new ProcessCommands(PATIENCE))
+        .lines("ip", "-o", "addr", "show", "scope", "global").stream()
+            .filter(words -> words.length > 3 && words[2].startsWith("inet"))
+            .filter(words -> !HostDevices.isOurs(words[1]))
+            .map(words -> Ip.parse(words[3].replaceAll("/.*", "")))
+            .toList();
+  }
+
+  /**
    * Refuses a host on which this program cannot configure networks. Blocks.
    *
    * @throws KernelException with what is missing

@@ -211,8 +211,8 @@ final class KernelState {
 
   private void change(IsolationTable before, IsolationTable after) {
     List<String> changes = before.changesTo(after);
-    if (before.isEmpty() || after.isEmpty()) {
-      host.nft(changes);
+    if (changes.containsAll(IsolationTable.removal())) {
+      host.nft(changes); // as all tables that are made anew
     } else if (!changes.isEmpty()) {
       session.apply(changes);
     }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.NetworkLookup;
@@ -24,6 +25,7 @@ import io.swarm4j.store.View;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -141,6 +143,31 @@ class IsolationPlannerTest {
     assertThat(new IsolationTable(before, 4789).changesTo(new IsolationTable(after, 4789)))
         .hasSize(2)
         .allMatch(command -> command.startsWith("add element"));
+  }
+
+  @Test
+  void allAddressesOfNodesAndTheSubnetsOfTheirEnginesAreKnown() {
+    signUp("acme");
+    KernelPlanner planner = planner();
+    Node before = swarm.view().node(node.id());
+    List<Subnet> own =
+        Stream.of(
+                "192.0.2.7/32",
+                "2001:db8::7/128",
+                "172.17.5.0/24",
+                "172.17.0.0/16",
+                "172.18.0.0/16")
+            .map(Subnet::parse)
+            .toList();
+
+    Node after =
+        swarm.run(tx -> tx.put(before.withDescription(before.description().withOwnRanges(own))));
+
+    assertThat(planner.apply(List.of(new Change(before, after)), swarm.view())).isTrue();
+    assertThat(config().isolation().nodes())
+        .extracting(Ip::toString)
+        .containsExactly("10.77.0.1", "192.0.2.7", "2001:db8::7");
+    assertThat(config().isolation().engines()).containsExactly(own.get(3), own.get(4));
   }
 
   @Test

@@ -157,6 +157,7 @@ class KernelIsolationTest {
         new Isolation(
             List.of(vni(ACME), vni(GLOBEX)),
             List.of(Hosts.address(1), Hosts.address(2)),
+            revision < 3 ? List.of() : List.of(Subnet.parse("10.77.0.192/28")),
             List.of(
                 new PublishedPort(null, Protocol.TCP, 8080, List.of()),
                 new PublishedPort(null, Protocol.TCP, 80, List.of())),
@@ -233,6 +234,8 @@ class KernelIsolationTest {
 
     apply(3, List.of(PLAIN.own()));
     assertThat(hosts.get("plain", G1.onIngress(), 80)).isEqualTo("g1");
+    assertThat(reached(A1, OUTSIDE)).as("in the subnet of an engine now").isEmpty();
+    assertThat(done(plane.diagnose(false))).isEmpty();
     assertThat(reached(ROUTER, A1.onIngress(), G2.onIngress())).isEmpty();
 
     done(plane.apply(KernelConfig.empty(4)));

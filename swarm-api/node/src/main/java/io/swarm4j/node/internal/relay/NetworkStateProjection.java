@@ -93,7 +93,8 @@ public final class NetworkStateProjection {
         NodeDescription.UNKNOWN
             .withHostname(told.hostname())
             .withPlatform(told.platform())
-            .withDataPathAddress(told.dataPathAddress());
+            .withDataPathAddress(told.dataPathAddress())
+            .withOwnRanges(told.ownRanges());
     NodeDescription.Relay relay = told.relay();
     return relay == null ? name : name.withRelay(relay);
   }
