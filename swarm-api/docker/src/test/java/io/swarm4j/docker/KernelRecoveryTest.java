@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Diagnosis;
 import io.swarm4j.NodeOptions;
+import io.swarm4j.Swarm;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
+import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
@@ -19,6 +22,7 @@ import io.swarm4j.testing.DockerHosts.Host;
 import io.swarm4j.testing.Flaky;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +61,32 @@ class KernelRecoveryTest extends OnKernelPlane {
     assertThat(answers("balance", slot, "http://latecomer/", 2)).hasSize(2);
     remove("latecomer");
     assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+  }
+
+  @Test
+  void theTaskOfAScopeStaysConfinedAndReachedThroughARestartOfItsAgent() {
+    Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE);
+    acme.networks().create(NetworkSpec.overlay("backend"));
+    acme.services()
+        .create(placed("shop", "w2", "backend").withEndpoint(publish(PortSpec.ingress(5003, 80))));
+    assertThat(acme.services().await("shop", LONG).isConverged()).isTrue();
+
+    NODES.get(2).detach();
+    swarm.nodes().halt("w2");
+    assertThat(HOSTS.host(2).shell("nft list tables")).contains("swarm4j_scopes");
+    swarm.nodes().join(NodeOptions.worker("w2"));
+    awaitState("w2", NodeState.READY);
+    run(placed("router", "m1", "backend").withLabels(Map.of("swarm4j.scopes.router", "true")));
+
+    assertThat(acme.services().await("shop", LONG).isConverged()).isTrue();
+    assertThat(answers("router", 1, "http://shop.acme.scopes/", 1)).containsExactly("shop-1");
+    assertThat(get(HOSTS.host(0), 5003)).isEqualTo("shop-1");
+    assertThat(swarm.doctor().check()).allMatch(Diagnosis::isHealthy);
+
+    swarm.scopes().remove("acme");
+    remove("router");
+    assertThat(swarm.await(view -> view.scopes().isEmpty(), LONG)).isTrue();
+    HOSTS.host(2).shell(AWAIT.formatted("! nft list tables | grep -q swarm4j_scopes"));
   }
 
   @Test
