@@ -24,6 +24,8 @@
       io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.NodeDescription:11
+      io.swarm4j.model.Service:13
+      io.swarm4j.model.UpdatePolicy:8
     </former.factories>
   </properties>
 

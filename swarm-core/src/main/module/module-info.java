@@ -38,6 +38,7 @@ module io.swarm4j.core {
   exports io.swarm4j.model.internal to
       io.swarm4j,
       io.swarm4j.engine,
+      io.swarm4j.network,
       io.swarm4j.node,
       io.swarm4j.scheduler,
       io.swarm4j.server;

@@ -1,6 +1,7 @@
 package io.swarm4j;
 
 import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
@@ -20,6 +21,16 @@ public sealed interface Convergence {
   /** Whether the service is what its spec says. */
   default boolean isConverged() {
     return this instanceof Converged;
+  }
+
+  /**
+   * Whether a release is ready and waits for {@link Services#promote} or {@link Services#abort}.
+   * Such an outcome is a {@link Paused}.
+   */
+  default boolean isHeld() {
+    return this instanceof Paused paused
+        && paused.service().hold() != null
+        && paused.service().hold().stage() == Hold.Stage.READY;
   }
 
   /**
@@ -53,13 +64,14 @@ public sealed interface Convergence {
 
   /**
    * The swarm does nothing more until you change the service: too many tasks failed in an update,
-   * all restart attempts are used, or a service that it depends on has failed for good.
+   * all restart attempts are used, or a service that it depends on has failed for good. Or a
+   * release {@link #isHeld}.
    */
   record Paused(Service service, String why, List<Problem> problems) implements Convergence {
 
     @Override
     public String toString() {
-      return ProblemText.of(service.name(), "stopped, " + why, problems);
+      return ProblemText.of(service.name(), isHeld() ? why : "stopped, " + why, problems);
     }
   }
 

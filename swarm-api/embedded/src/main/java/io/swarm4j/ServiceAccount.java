@@ -61,7 +61,11 @@ public record ServiceAccount(
   /** Whether tasks of an earlier spec may be at work, which are not counted. */
   private boolean isMidRollout() {
     UpdateStatus status = service.updateStatus();
-    return status != null && status.completedAt() == null && completed == 0 && running < wanted;
+    return service.hold() == null
+        && status != null
+        && status.completedAt() == null
+        && completed == 0
+        && running < wanted;
   }
 
   /** A sentence for users. */

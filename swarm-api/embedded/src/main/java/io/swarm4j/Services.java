@@ -131,6 +131,38 @@ public interface Services {
   /** Asynchronous version of {@link #rollbackTo}. */
   CompletionStage<Service> rollbackToAsync(String service, long specVersion);
 
+  /**
+   * Lets the release that a service holds replace the old one: its canaries take the place of as
+   * many old tasks, and the others are replaced under the update policy. If its jobs or canaries
+   * are not ready yet, that happens as soon as they are.
+   *
+   * @throws ConflictException if the service holds no release, or one that has failed
+   * @see io.swarm4j.model.Hold
+   */
+  default Service promote(String service) {
+    throw new UnsupportedOperationException("promote");
+  }
+
+  /** Asynchronous version of {@link #promote}. */
+  default CompletionStage<Service> promoteAsync(String service) {
+    throw new UnsupportedOperationException("promoteAsync");
+  }
+
+  /**
+   * Gives up the release that a service holds: its canaries end, and the spec before it is in force
+   * again, without a restart of its tasks. A job that has begun runs to its end.
+   *
+   * @throws ConflictException if the service holds no release, or its first one
+   */
+  default Service abort(String service) {
+    throw new UnsupportedOperationException("abort");
+  }
+
+  /** Asynchronous version of {@link #abort}. */
+  default CompletionStage<Service> abortAsync(String service) {
+    throw new UnsupportedOperationException("abortAsync");
+  }
+
   /** Removes a service. Its name is free at once; its tasks end soon after. */
   void remove(String service);
 

@@ -57,6 +57,7 @@ class ScopeWalkTest {
     confined(Swarm.class, "portProblems scope time view watch watchEvents watchInBatches");
     confined(Services.class, "apply await awaitConverged create explain get health image list");
     confined(Services.class, "logs plan remove rollback rollbackTo scale tasks update uri");
+    confined(Services.class, "abort promote");
     confined(Tasks.class, "attach exec explain get kill list logs signal stop");
     confined(Swarm.class, "usage");
     confined(Services.class, "connect usage");

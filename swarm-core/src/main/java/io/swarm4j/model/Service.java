@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *     and the order of the others; 0 for none: version 0.1.0 left that out
  * @param repeated whether a client of the Docker Engine API has sent the present spec once more, so
  *     that it sees that as the previous one, too; a rollback still returns to an earlier one
+ * @param hold what the release in {@code spec} waits for before it replaces tasks; null unless it
+ *     is held
+ * @param canarySlots numbers of the extra slots in which a held release runs
  */
 @RecordBuilder
 public record Service(
@@ -42,7 +46,9 @@ public record Service(
     @Nullable Instant removed,
     List<RolloutRecord> rollouts,
     long envKnownFrom,
-    boolean repeated)
+    boolean repeated,
+    @SinceLevel(3) @Nullable Hold hold,
+    @SinceLevel(3) List<Integer> canarySlots)
     implements StoreObject, ServiceBuilder.With {
 
   /** How many roll-outs are remembered. */
@@ -77,7 +83,41 @@ public record Service(
         false);
   }
 
+  /** A service that holds no release. */
+  public Service(
+      ServiceId id,
+      Meta meta,
+      ServiceSpec spec,
+      long specVersion,
+      List<SpecRevision> history,
+      long previousVersion,
+      Endpoint endpoint,
+      @Nullable UpdateStatus updateStatus,
+      @Nullable JobStatus job,
+      @Nullable Instant removed,
+      List<RolloutRecord> rollouts,
+      long envKnownFrom,
+      boolean repeated) {
+    this(
+        id,
+        meta,
+        spec,
+        specVersion,
+        history,
+        previousVersion,
+        endpoint,
+        updateStatus,
+        job,
+        removed,
+        rollouts,
+        envKnownFrom,
+        repeated,
+        null,
+        List.of());
+  }
+
   public Service {
+    canarySlots = Copies.list(canarySlots);
     meta = Copies.or(meta, Meta.NEW);
     history = Copies.list(history);
     endpoint = Copies.or(endpoint, Endpoint.NONE);
@@ -99,7 +139,9 @@ public record Service(
         removed,
         rollouts,
         envKnownFrom,
-        repeated);
+        repeated,
+        hold,
+        canarySlots);
   }
 
   /** This service as if its present spec had not been rolled out yet. */
@@ -117,7 +159,29 @@ public record Service(
         removed,
         rollouts,
         envKnownFrom,
-        repeated);
+        repeated,
+        hold,
+        canarySlots);
+  }
+
+  /** This service with its release no longer held. */
+  public Service withoutHold() {
+    return new Service(
+        id,
+        meta,
+        spec,
+        specVersion,
+        history,
+        previousVersion,
+        endpoint,
+        updateStatus,
+        job,
+        removed,
+        rollouts,
+        envKnownFrom,
+        repeated,
+        null,
+        canarySlots);
   }
 
   /** A service that was just asked for. */
@@ -153,6 +217,56 @@ public record Service(
       }
     }
     return null;
+  }
+
+  /** Whether a task is an extra one that runs a release which is not promoted. */
+  public boolean isCanary(Task task) {
+    return isCanary(task.slot());
+  }
+
+  /** Whether a slot is one of the {@link #canarySlots}. */
+  public boolean isCanary(SlotKey slot) {
+    return !canarySlots.isEmpty()
+        && slot instanceof SlotKey.Numbered numbered
+        && canarySlots.contains(numbered.number());
+  }
+
+  /** Whether a task is a canary that gets none of the service's connections. */
+  public boolean withholdsTraffic(Task task) {
+    return isCanary(task)
+        && (hold == null || Objects.equals(spec.effectiveUpdate().canaryShare(), 0));
+  }
+
+  /**
+   * This service as its tasks have to follow it, except for canaries: while a release is held, with
+   * the stable spec in force. For reading only; the result is never stored.
+   */
+  public Service stable() {
+    ServiceSpec stable = hold == null ? null : specAt(hold.stableVersion());
+    if (hold == null || stable == null) {
+      return this;
+    }
+    List<SpecRevision> all = new ArrayList<>(history);
+    all.add(0, new SpecRevision(specVersion, spec));
+    return new Service(
+        id,
+        meta,
+        stable,
+        hold.stableVersion(),
+        all,
+        0,
+        endpoint,
+        null,
+        job,
+        removed,
+        rollouts,
+        envKnownFrom,
+        false);
+  }
+
+  /** This service as the tasks of a slot have to follow it; see {@link #stable}. */
+  public Service forSlot(SlotKey slot) {
+    return hold == null || isCanary(slot) ? this : stable();
   }
 
   /** The spec that a rollback returns to, null if there is none. */

@@ -2,6 +2,8 @@ package io.swarm4j.model;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param order whether the old task ends before the new one starts
  * @param progressDeadline the update fails if no slot is finished for this long; null for no limit
  * @param whilePaused whether a slot gets a new task when its task ends while the update is paused
+ * @param before names of jobs that run once for each release, one after the other, before its first
+ *     task starts; within a stack, their names in the stack will do
+ * @param canaries number of extra tasks that run a new release beside the old one until it is
+ *     promoted; see {@link #canariesOf}
+ * @param canaryShare percentage of new connections that the canaries get together, 0 to 100; null
+ *     gives each of them as many as any other task
+ * @param promoteAfter a release is promoted when its canaries have been ready for this long; null
+ *     for promotion by hand
+ * @param approval whether a release waits for its promotion even if it has no canaries
  */
 @RecordBuilder
 public record UpdatePolicy(
@@ -25,8 +36,16 @@ public record UpdatePolicy(
     double maxFailureRatio,
     UpdateOrder order,
     @Nullable Duration progressDeadline,
-    WhilePaused whilePaused)
+    WhilePaused whilePaused,
+    @SinceLevel(3) List<String> before,
+    @SinceLevel(3) int canaries,
+    @SinceLevel(3) @Nullable Integer canaryShare,
+    @SinceLevel(3) @Nullable Duration promoteAfter,
+    @SinceLevel(3) boolean approval)
     implements UpdatePolicyBuilder.With {
+
+  /** The most canaries there can be: a whole second set of tasks, as for blue/green. */
+  public static final int ALL_CANARIES = 1000;
 
   /** What happens when too many new tasks fail. */
   public enum FailureAction {
@@ -61,7 +80,34 @@ public record UpdatePolicy(
           null,
           WhilePaused.REFILL);
 
+  /** A policy that holds no release. */
+  public UpdatePolicy(
+      int parallelism,
+      Duration delay,
+      FailureAction failureAction,
+      Duration monitor,
+      double maxFailureRatio,
+      UpdateOrder order,
+      @Nullable Duration progressDeadline,
+      WhilePaused whilePaused) {
+    this(
+        parallelism,
+        delay,
+        failureAction,
+        monitor,
+        maxFailureRatio,
+        order,
+        progressDeadline,
+        whilePaused,
+        List.of(),
+        0,
+        null,
+        null,
+        false);
+  }
+
   public UpdatePolicy {
+    before = Copies.list(before);
     delay = Copies.or(delay, Duration.ZERO);
     failureAction = Copies.or(failureAction, FailureAction.PAUSE);
     monitor = Copies.or(monitor, Duration.ofSeconds(5));
@@ -77,7 +123,31 @@ public record UpdatePolicy(
             "maxFailureRatio",
             maxFailureRatio,
             "0 to 1")
+        .unique(before, job -> job.toLowerCase(Locale.ROOT), "before")
+        .that(
+            before.stream().allMatch(job -> job.matches("[^,\\s]+")),
+            "before",
+            before,
+            "names of jobs")
+        .that(
+            canaries >= 0 && canaries <= ALL_CANARIES, "canaries", canaries, "0 to " + ALL_CANARIES)
+        .that(
+            canaryShare == null || (canaryShare >= 0 && canaryShare <= 100),
+            "canaryShare",
+            canaryShare,
+            "0 to 100 percent")
+        .duration(promoteAfter, "promoteAfter")
         .orThrow();
+  }
+
+  /** Whether a new release waits for jobs or for its promotion before it replaces any task. */
+  public boolean holdsReleases() {
+    return !before.isEmpty() || canaries > 0 || approval;
+  }
+
+  /** The number of canaries beside a number of tasks: never more than these. */
+  public int canariesOf(int tasks) {
+    return Math.min(canaries, tasks);
   }
 
   /** Returns a builder with default values. */

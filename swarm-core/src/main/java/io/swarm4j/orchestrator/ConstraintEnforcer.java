@@ -8,6 +8,7 @@ import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.Change;
@@ -92,12 +93,13 @@ public final class ConstraintEnforcer implements Reconciler {
   private static Placement placement(Transaction tx, Service service, Task task) {
     boolean awaited =
         ServiceWrites.isRollingOut(service) && OutdatedTasks.isOutdated(tx, service, task);
-    return (awaited ? tx.specOf(task) : service.spec()).task().placement();
+    return (awaited ? tx.specOf(task) : service.forSlot(task.slot()).spec()).task().placement();
   }
 
   private void evict(Transaction tx, Service service, Task task, Node node, String what) {
     String detail = "node " + node.hostname() + " " + what;
-    if (service.spec().mode().isGlobal() && !service.spec().task().placement().allows(node)) {
+    if (task.slot() instanceof SlotKey.OnNode
+        && !service.stable().spec().task().placement().allows(node)) {
       return; // it has no successor in its slot: GlobalMoves ends it
     }
     if (MovePolicy.orDefault(service.spec().labels()).onPlacementChange()

@@ -111,7 +111,10 @@ final class GlobalMoves {
     boolean waiting = false;
     for (Task task : state.tasksOf(service.id())) {
       Reason reason = task.status().reason();
-      if (!task.isDesiredAlive() || mustLeave(state, task) || reason instanceof Reason.Allocation) {
+      if (!task.isDesiredAlive()
+          || service.isCanary(task)
+          || mustLeave(state, task)
+          || reason instanceof Reason.Allocation) {
         continue;
       }
       if (task.status().isServing()) {
@@ -136,8 +139,8 @@ final class GlobalMoves {
     Node node = state.node(task.nodeId());
     return service != null
         && node != null
-        && (!service.spec().task().placement().allows(node)
-            || lacksNewImage(state, service, node, task));
+        && (!service.stable().spec().task().placement().allows(node)
+            || lacksNewImage(state, service.stable(), node, task));
   }
 
   /** Whether a task runs another image than its service has now, and its node gets no such task. */
@@ -157,7 +160,7 @@ final class GlobalMoves {
     Node node = task == null ? null : PendingStarts.nodeOf(tx, task);
     if (task != null && node != null && mustLeave(tx, task)) {
       Service service = Objects.requireNonNull(tx.service(task.serviceId()));
-      boolean allowed = service.spec().task().placement().allows(node);
+      boolean allowed = service.stable().spec().task().placement().allows(node);
       String detail =
           "node "
               + node.hostname()

@@ -329,7 +329,7 @@ final class Moves {
     return switch (cause) {
       case DRAIN -> node.spec().availability() == Availability.DRAIN;
       case PLACEMENT ->
-          !service.spec().task().placement().allows(node)
+          !service.forSlot(task.slot()).spec().task().placement().allows(node)
               || NodeLoad.of(state, node.id()).exceeds(node.capacity());
       case REBALANCE -> isRebalancing(state);
       default -> true;

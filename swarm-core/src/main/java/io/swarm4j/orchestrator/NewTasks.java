@@ -33,7 +33,7 @@ final class NewTasks {
    */
   static Task create(
       Control control, Transaction tx, Service service, SlotKey slot, int iteration) {
-    return put(control, tx, service, slot, iteration, start(tx, service), null, null);
+    return put(control, tx, service, slot, iteration, start(tx, service, slot), null, null);
   }
 
   /**
@@ -67,7 +67,7 @@ final class NewTasks {
       @Nullable NodeId node) {
     Start start =
         takeover.startsFirst()
-            ? start(tx, service)
+            ? start(tx, service, last.slot())
             : new Start(TaskState.READY, new Reason.AwaitingPredecessor(last.id()), "");
     return put(control, tx, service, last.slot(), 0, start, takeover, node);
   }
@@ -75,8 +75,8 @@ final class NewTasks {
   /** How far a new task may go at once, and why no further. */
   private record Start(TaskState desired, @Nullable Reason held, String err) {}
 
-  private static Start start(Transaction tx, Service service) {
-    Dependency unmet = Dependencies.unmet(tx, service.scope(), service.spec());
+  private static Start start(Transaction tx, Service service, SlotKey slot) {
+    Dependency unmet = Dependencies.unmet(tx, service.scope(), service.forSlot(slot).spec());
     if (unmet != null) {
       return new Start(TaskState.READY, Dependencies.reason(unmet), Dependencies.text(unmet));
     }
@@ -87,12 +87,13 @@ final class NewTasks {
   private static Task put(
       Control control,
       Transaction tx,
-      Service service,
+      Service present,
       SlotKey slot,
       int iteration,
       Start start,
       @Nullable Takeover takeover,
       @Nullable NodeId wanted) {
+    Service service = present.forSlot(slot);
     NodeId home = LocalData.onlyHome(tx, service.id(), service.spec(), slot);
     NodeId node = home == null ? wanted : home;
     TaskStatus status =

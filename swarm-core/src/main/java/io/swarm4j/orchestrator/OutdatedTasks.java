@@ -29,8 +29,12 @@ import java.util.Objects;
 public final class OutdatedTasks {
   private OutdatedTasks() {}
 
-  /** Whether {@code task} is to be replaced by one with the present spec. */
+  /** Whether {@code task} is to be replaced by one with the spec that its slot is to run. */
   public static boolean isOutdated(State state, Service service, Task task) {
+    return differs(state, service.forSlot(task.slot()), task);
+  }
+
+  private static boolean differs(State state, Service service, Task task) {
     if (task.specVersion() == service.specVersion()) {
       return false;
     }

@@ -36,7 +36,7 @@ public final class PayloadChanges implements Reconciler {
       if (!service.isRemoved()
           && service.spec().task().container().payloads().stream()
               .anyMatch(each -> each.onChange() == ChangePolicy.RESTART && each.follows(news))) {
-        ServiceWrites.force(tx, service);
+        ServiceWrites.renew(tx, service, service.spec());
       }
     }
   }

@@ -134,7 +134,7 @@ public final class Preemption implements Reconciler {
   /** How important a task is: as its service says now, whichever spec the task has. */
   public static int priority(State state, Task task) {
     Service service = state.service(task.serviceId());
-    return service == null ? 0 : service.spec().task().placement().priority();
+    return service == null ? 0 : service.forSlot(task.slot()).spec().task().placement().priority();
   }
 
   private void plan(Duration delay) {

@@ -74,6 +74,22 @@ final class ReplicatedServices {
     return done;
   }
 
+  /** Gives each canary slot its task, in a service of any mode; returns whether it could finish. */
+  boolean fillCanaries(Transaction tx, Service service) {
+    for (int number : service.hold() == null ? List.<Integer>of() : service.canarySlots()) {
+      if (tx.isFull()) {
+        return false;
+      }
+      SlotKey slot = new SlotKey.Numbered(number);
+      if (occupant(tx, service, tx.tasksIn(service.id(), slot)) == null) {
+        restarts.fill(tx, service, slot);
+      } else {
+        repair(tx, service, slot);
+      }
+    }
+    return true;
+  }
+
   private boolean carryOut(Transaction tx, Service service, Plan plan) {
     while (!tx.isFull() && !plan.drops.isEmpty()) {
       Drop drop = plan.drops.remove();
@@ -94,6 +110,9 @@ final class ReplicatedServices {
     List<UsedSlot> used = new ArrayList<>();
     List<SlotKey> unused = new ArrayList<>();
     for (SlotKey slot : tx.slotsOf(service.id())) {
+      if (service.isCanary(slot)) {
+        continue;
+      }
       List<Task> tasks = tx.tasksIn(service.id(), slot);
       Task occupant = occupant(tx, service, tasks);
       if (occupant == null) {
@@ -113,7 +132,7 @@ final class ReplicatedServices {
     used.stream()
         .filter(slot -> slot.broken)
         .forEach(slot -> plan.repairs.add(slot.occupant.slot()));
-    plan.creations = missing(used, unused, replicas);
+    plan.creations = missing(service, used, unused, replicas);
     unused.forEach(slot -> plan.drops.add(new Drop(slot, "slot no longer in use")));
     return plan;
   }
@@ -122,9 +141,11 @@ final class ReplicatedServices {
    * The numbers of slots to be filled: first of those that are empty and have a past, which are
    * taken out of {@code unused}.
    */
-  private static int[] missing(List<UsedSlot> used, List<SlotKey> unused, int replicas) {
+  private static int[] missing(
+      Service service, List<UsedSlot> used, List<SlotKey> unused, int replicas) {
     BitSet numbers = new BitSet();
     used.forEach(slot -> numbers.set(slot.number));
+    service.canarySlots().forEach(numbers::set);
     int[] missing = new int[Math.max(0, replicas - used.size())];
     int free = 0;
     unused.sort(null);

@@ -151,7 +151,7 @@ public final class RestartSupervisor implements Reconciler {
     if (task == null || service == null || tx.specOf(task).isFenced()) {
       return;
     }
-    RestartPolicy policy = service.spec().task().effectiveRestart();
+    RestartPolicy policy = service.forSlot(task.slot()).spec().task().effectiveRestart();
     if (!task.isDesiredAlive()) {
       starts.ended(id, tx);
     } else if (!service.isRemoved()
@@ -190,7 +190,7 @@ public final class RestartSupervisor implements Reconciler {
   @Nullable Task restart(Transaction tx, Service present, Task old, Reason cause, String err) {
     TaskWrites.shutDown(tx, old, cause, err);
     if (StandIns.hasOne(tx, present, old)) {
-      endedBeforeItsMove(tx, present, old);
+      endedBeforeItsMove(tx, present.forSlot(old.slot()), old);
       return null;
     }
     if (Takeovers.isOneOfSeveral(tx, old)) {
@@ -203,6 +203,10 @@ public final class RestartSupervisor implements Reconciler {
     boolean replaced =
         OutdatedTasks.isOutdated(tx, service, old); // how it ended tells nothing of the next
     if (!replaced && !history.allows(policy, old, service.spec().mode().isJob())) {
+      return null;
+    }
+    if (policy.condition() == RestartPolicy.RestartCondition.NONE
+        && ReleaseJobs.mayHaveWorked(tx, service, old)) {
       return null;
     }
     PendingStarts.Start earlier = starts.take(old.id());
@@ -274,7 +278,8 @@ public final class RestartSupervisor implements Reconciler {
    * a spec asks to replace the last.
    */
   boolean isFinal(State state, Service service, Task ended) {
-    return !OutdatedTasks.isOutdated(state, service, ended) && histories.isFinal(service, ended);
+    return !OutdatedTasks.isOutdated(state, service, ended)
+        && histories.isFinal(service.forSlot(ended.slot()), ended);
   }
 
   /** Looks at a task that may have been ready to take over for long, but was held up. */

@@ -188,7 +188,7 @@ final class Rollout {
   /** Begins with as many slots as may be in work. */
   void step(Transaction tx) {
     Service present = tx.service(service);
-    if (present == null) {
+    if (present == null || present.hold() != null) {
       return;
     }
     while (mayStartAnother()) {

@@ -145,8 +145,16 @@ public final class ServiceOrchestrator implements Reconciler {
   }
 
   private void serviceChanged(@Nullable Service before, Service service, boolean deleted) {
+    boolean otherSlots =
+        before != null
+            && (!before.canarySlots().equals(service.canarySlots())
+                || !Objects.equals(before.hold(), service.hold()));
+    if (otherSlots) {
+      replicated.replan(service.id());
+    }
     if (!deleted
         && (before == null
+            || otherSlots
             || before.specVersion() != service.specVersion()
             || !Objects.equals(before.job(), service.job())
             || before.isRemoved() != service.isRemoved()
@@ -203,7 +211,7 @@ public final class ServiceOrchestrator implements Reconciler {
       Slot slot = i.next();
       i.remove();
       Service service = tx.service(slot.service());
-      if (service != null && !service.isRemoved()) {
+      if (service != null && !service.isRemoved() && !awaitsFirstRelease(service)) {
         repair(tx, service, slot.key());
       }
     }
@@ -223,12 +231,20 @@ public final class ServiceOrchestrator implements Reconciler {
         return true;
       }
       return removeTasks(tx, service);
+    } else if (awaitsFirstRelease(service)) {
+      return true;
+    } else if (!replicated.fillCanaries(tx, service)) {
+      return false;
     } else if (service.spec().mode() instanceof ServiceMode.Replicated mode) {
       return replicated.reconcile(tx, service, mode.replicas());
     } else if (service.spec().mode() instanceof ServiceMode.Global) {
-      return global.reconcile(tx, service);
+      return global.reconcile(tx, service.stable());
     }
     return jobs.reconcile(tx, service);
+  }
+
+  private static boolean awaitsFirstRelease(Service service) {
+    return service.hold() != null && service.hold().stableVersion() == 0;
   }
 
   private boolean removeTasks(Transaction tx, Service service) {
@@ -246,11 +262,11 @@ public final class ServiceOrchestrator implements Reconciler {
   }
 
   private void repair(Transaction tx, Service service, SlotKey slot) {
-    if (service.spec().mode() instanceof ServiceMode.Replicated) {
+    if (service.spec().mode() instanceof ServiceMode.Replicated || service.isCanary(slot)) {
       replicated.repair(tx, service, slot);
     } else if (service.spec().mode() instanceof ServiceMode.Global
         && slot instanceof SlotKey.OnNode onNode) {
-      global.repair(tx, service, onNode);
+      global.repair(tx, service.stable(), onNode);
     }
   }
 

@@ -1,10 +1,13 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.RolloutRecord.Outcome;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskSpec;
@@ -15,6 +18,8 @@ import io.swarm4j.model.UpdatePolicy.WhilePaused;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.store.Transaction;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -28,9 +33,20 @@ import org.jspecify.annotations.Nullable;
  * replicas, belongs to the release in force: while that is rolled out, or paused, it changes
  * neither the state of the roll-out nor the way back. And the way back of a release leads to the
  * last one that was rolled out to its end.
+ *
+ * <p>A new release is held if its update policy asks for that; {@link Releases} takes it from
+ * there.
  */
 public final class ServiceWrites {
   private ServiceWrites() {}
+
+  /** Stores a new service; its first tasks wait for the jobs that its update policy names. */
+  public static Service create(Transaction tx, ServiceId id, ServiceSpec spec) {
+    Service service = tx.put(Service.create(id, spec));
+    return spec.effectiveUpdate().before().isEmpty()
+        ? service
+        : tx.put(Holds.begun(tx, service, 0, Instant.MIN));
+  }
 
   /**
    * Puts a new spec in force. An equal spec changes nothing, but for a paused roll-out, which it
@@ -40,23 +56,93 @@ public final class ServiceWrites {
    */
   public static Service update(Transaction tx, Service service, ServiceSpec spec) {
     if (spec.equals(service.spec())) {
-      return isPaused(service) ? tx.put(goingOn(tx, service, service)) : service;
+      return hasFailed(service) ? tx.put(goingOn(tx, service, service)) : service;
     }
-    if (!isRollingOut(service) || !OutdatedTasks.isOfSameRelease(service.spec(), spec)) {
+    if (!OutdatedTasks.isOfSameRelease(service.spec(), spec)) {
+      return tx.put(release(tx, service, spec));
+    }
+    if (!isRollingOut(service)) {
       return tx.put(revise(tx, service, spec).withoutUpdateStatus());
     }
-    Service changed =
-        withSpec(tx, service, spec)
-            .withPreviousVersion(service.previousVersion())
-            .withRollouts(service.rollouts());
+    Service changed = amend(tx, service, spec);
     return tx.put(
-        isPaused(service) && !hasSamePolicies(service.spec(), spec)
+        hasFailed(service) && !hasSamePolicies(service.spec(), spec)
             ? goingOn(tx, service, changed)
             : changed);
   }
 
+  /** The service under another spec that belongs to the roll-out in progress. */
+  private static Service amend(Transaction tx, Service service, ServiceSpec spec) {
+    return withSpec(tx, service, spec).withPreviousVersion(service.previousVersion());
+  }
+
+  /** The service under a new release, which is held unless it is the stable one. */
+  private static Service release(Transaction tx, Service service, ServiceSpec spec) {
+    Service revised = revise(tx, service, spec).withoutUpdateStatus();
+    UpdatePolicy policy = spec.effectiveUpdate();
+    if (!policy.holdsReleases()) {
+      return revised;
+    }
+    long stable = isSucceeding(tx, service) ? service.specVersion() : revised.previousVersion();
+    ServiceSpec old = revised.specAt(stable);
+    return (old == null ? policy.before().isEmpty() : OutdatedTasks.isOfSameRelease(old, spec))
+        ? revised
+        : Holds.begun(tx, revised.withPreviousVersion(stable), stable, service.meta().updatedAt());
+  }
+
+  /** Whether the present release is replacing tasks, and has shown that it can run. */
+  private static boolean isSucceeding(Transaction tx, Service service) {
+    UpdateStatus status = service.updateStatus();
+    return service.hold() == null
+        && status != null
+        && status.state() == State.UPDATING
+        && RolloutProof.hasAnyRun(tx, service);
+  }
+
+  /**
+   * Has tasks replaced for a new version of a secret or config. That is no release: no job runs for
+   * it, and it is not held. A release that is held stays so, and gets new canaries.
+   *
+   * @param spec the present spec, with references to that version where they are pinned
+   */
+  public static Service renew(Transaction tx, Service service, ServiceSpec spec) {
+    ServiceSpec renewed = spec.equals(service.spec()) ? forced(spec) : spec;
+    return tx.put(
+        service.hold() == null
+            ? revise(tx, service, renewed).withoutUpdateStatus()
+            : Holds.renewed(amend(tx, service, renewed)));
+  }
+
+  /**
+   * Lets a held release replace the old one, as soon as its jobs have completed and its canaries
+   * are ready.
+   *
+   * @throws ConflictException if no release is held, or it has failed
+   */
+  public static Service promote(Transaction tx, Service service) {
+    return tx.put(Holds.promoted(service));
+  }
+
+  /**
+   * Gives up a held release: the stable spec is in force again.
+   *
+   * @throws ConflictException if no release is held, or it is the first
+   */
+  public static Service abort(Transaction tx, Service service) {
+    if (Holds.required(service, "abort").stableVersion() == 0) {
+      throw new ConflictException(
+          "service "
+              + service.name()
+              + " holds its first release, and has none to return to; remove or update the service");
+    }
+    return rollbackFailed(tx, service, Holds.ABORTED + " on request");
+  }
+
   /** The service whose roll-out was paused until now; a rollback stays one. */
   private static Service goingOn(Transaction tx, Service paused, Service changed) {
+    if (paused.hold() != null) {
+      return Holds.resumed(tx, changed);
+    }
     UpdateStatus status = paused.updateStatus();
     return status != null && status.state() == State.ROLLBACK_PAUSED
         ? changed.withUpdateStatus(
@@ -69,8 +155,16 @@ public final class ServiceWrites {
         && old.effectiveRollback().equals(now.effectiveRollback());
   }
 
-  /** Whether a roll-out of the service has failed and waits for a user to decide. */
+  /** Whether a roll-out of the service replaces no task for now: it has failed, or is held. */
   public static boolean isPaused(Service service) {
+    return service.hold() != null || hasFailed(service);
+  }
+
+  /** Whether a roll-out of the service has failed and waits for a user to decide. */
+  public static boolean hasFailed(Service service) {
+    if (service.hold() != null) {
+      return service.hold().stage() == Hold.Stage.FAILED;
+    }
     UpdateStatus status = service.updateStatus();
     return status != null
         && (status.state() == State.PAUSED || status.state() == State.ROLLBACK_PAUSED);
@@ -108,7 +202,8 @@ public final class ServiceWrites {
 
   /** Whether a task that has ended is not to be replaced until its roll-out resumes. */
   static boolean holds(Transaction tx, Service service, Task task) {
-    return isPaused(service)
+    return service.hold() == null
+        && isPaused(service)
         && rolloutPolicy(service).whilePaused() == WhilePaused.HOLD
         && !OutdatedTasks.isOutdated(tx, service, task);
   }
@@ -119,6 +214,9 @@ public final class ServiceWrites {
    * How it moves is up to the present policies.
    */
   static Service forSuccessorOf(Transaction tx, Service service, Task old) {
+    if (service.hold() != null) {
+      return service.forSlot(old.slot());
+    }
     ServiceSpec own = service.specAt(old.specVersion());
     boolean keepsItsOwn =
         isPaused(service)
@@ -133,18 +231,29 @@ public final class ServiceWrites {
 
   /** Has all tasks of a service replaced, though nothing else changes. */
   public static Service force(Transaction tx, Service service) {
-    TaskSpec task = service.spec().task();
-    return update(
-        tx, service, service.spec().withTask(task.withForceUpdate(task.forceUpdate() + 1)));
+    return update(tx, service, forced(service.spec()));
+  }
+
+  private static ServiceSpec forced(ServiceSpec spec) {
+    TaskSpec task = spec.task();
+    return spec.withTask(task.withForceUpdate(task.forceUpdate() + 1));
   }
 
   /**
-   * Brings an earlier spec back in force, on request.
+   * Brings an earlier spec back in force, on request. That is not held, unless the release never
+   * got past its hold; to leave a held release for the stable one is to abort it.
    *
    * @param version which one; the one before the present is {@link Service#previousVersion}
    * @throws NotFoundException if the service has no such version, or keeps it no longer
    */
   public static Service rollback(Transaction tx, Service service, long version) {
+    Hold hold = service.hold();
+    if (hold != null && version == hold.stableVersion()) {
+      return abort(tx, service);
+    }
+    if (Holds.wasNeverRolledOut(service, kept(service, version))) {
+      return update(tx, service, kept(service, version));
+    }
     return tx.put(
         revise(
                 tx,
@@ -152,7 +261,7 @@ public final class ServiceWrites {
                 version == service.previousVersion() && isRollingOut(service)
                     ? lastGood(service)
                     : kept(service, version))
-            .withPreviousVersion(service.specVersion())
+            .withPreviousVersion(hold == null ? service.specVersion() : hold.stableVersion())
             .withUpdateStatus(
                 new UpdateStatus(
                     State.ROLLBACK_STARTED, tx.now(), null, "manually requested rollback")));
@@ -214,6 +323,9 @@ public final class ServiceWrites {
   /** The service under another release. */
   private static Service revise(Transaction tx, Service service, ServiceSpec spec) {
     Service revised = RolloutLog.superseded(withSpec(tx, service, spec), tx.now());
+    if (service.hold() != null) {
+      return revised.withoutHold().withPreviousVersion(service.hold().stableVersion());
+    }
     return hasWorked(tx, service)
         ? revised
         : revised.withPreviousVersion(service.previousVersion());
@@ -242,8 +354,24 @@ public final class ServiceWrites {
       }
       inUse.add(service.previousVersion());
       inUse.add(firstAfter(service, service.previousVersion()).version());
+      inUse.addAll(lastOfReleases(service, spec, keep));
     }
     return service.withNewSpec(spec, keep, inUse);
+  }
+
+  /** The last versions of the newest releases before {@code next}: scaling pushes none out. */
+  private static List<Long> lastOfReleases(Service service, ServiceSpec next, int most) {
+    List<Long> versions = new ArrayList<>();
+    List<SpecRevision> all = new ArrayList<>(service.history());
+    all.add(0, new SpecRevision(service.specVersion(), service.spec()));
+    ServiceSpec newer = next;
+    for (SpecRevision revision : all) {
+      if (versions.size() < most && !OutdatedTasks.isOfSameRelease(revision.spec(), newer)) {
+        versions.add(revision.version());
+      }
+      newer = revision.spec();
+    }
+    return versions;
   }
 
   /**

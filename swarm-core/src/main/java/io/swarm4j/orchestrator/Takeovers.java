@@ -247,7 +247,7 @@ public final class Takeovers {
     int wanted = wanted(state, service);
     Set<SlotKey> served = new HashSet<>();
     for (Task task : state.tasksOf(service.id())) {
-      if (task.isDesiredAlive() && task.status().isServing()) {
+      if (task.isDesiredAlive() && task.status().isServing() && !service.withholdsTraffic(task)) {
         served.add(task.slot());
       }
     }
@@ -258,6 +258,7 @@ public final class Takeovers {
   static int wanted(State state, Service service) {
     return service.spec().mode() instanceof ServiceMode.Replicated replicated
         ? replicated.replicas()
-        : state.slotsOf(service.id()).size();
+        : (int)
+            state.slotsOf(service.id()).stream().filter(slot -> !service.isCanary(slot)).count();
   }
 }

@@ -188,12 +188,12 @@ public final class TaskReaper implements Reconciler {
   private static boolean isAttempt(@Nullable Service service, Task task) {
     return service != null
         && attempts(service) > 0
-        && task.specVersion() == service.specVersion()
+        && task.specVersion() == service.forSlot(task.slot()).specVersion()
         && RestartHistory.endedByItself(task);
   }
 
   private static int attempts(Service service) {
-    return service.spec().task().effectiveRestart().maxAttempts();
+    return service.stable().spec().task().effectiveRestart().maxAttempts();
   }
 
   private static int limit(Transaction tx, @Nullable Service service) {

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * new task that ends before it runs, or within {@code monitor} of that, counts as a failure; more
  * failures than {@code maxFailureRatio} pause or roll back; a rollback is never rolled back; after
  * the last slot one more {@code monitor} passes. While a roll-out is paused, a failed slot is
- * refilled with the new spec, unless the policy holds it.
+ * refilled with the new spec, unless the policy holds it. A release that is held first goes through
+ * {@link Releases}.
  */
 public final class Updater implements Reconciler {
   /** Why a task has to make room for one with a newer spec. */
@@ -65,6 +66,9 @@ public final class Updater implements Reconciler {
   @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
   private Control control;
 
+  @SuppressWarnings("NullAway.Init") // likewise
+  private Releases releases;
+
   public Updater(RestartSupervisor restarts) {
     this.restarts = restarts;
   }
@@ -72,11 +76,13 @@ public final class Updater implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    releases = new Releases(newControl, tx);
     tx.services().forEach(service -> unjudged.add(service.id()));
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
+    releases.reconcile(changes, tx);
     boolean room = false;
     boolean arrivals = false;
     for (Change change : changes) {
@@ -151,8 +157,9 @@ public final class Updater implements Reconciler {
   }
 
   private void serviceChanged(@Nullable Service before, Service service, boolean deleted) {
-    if (deleted || service.isRemoved()) {
+    if (deleted || service.isRemoved() || service.hold() != null) {
       drop(service.id());
+      blocked.remove(service.id());
     } else if (before != null
         && (before.specVersion() != service.specVersion()
             || (before.updateStatus() != null && service.updateStatus() == null)
@@ -369,13 +376,16 @@ public final class Updater implements Reconciler {
   private static void complete(Transaction tx, Service service, boolean rollback) {
     Service done = RolloutLog.ended(service, tx.now(), RolloutRecord.Outcome.COMPLETED, "");
     UpdateStatus status = service.updateStatus();
+    // An abort completes at once, and the docker CLI would never see its cause.
+    String aborted =
+        status != null && status.message().startsWith(Holds.ABORTED) ? ", " + status.message() : "";
     tx.put(
         done.withUpdateStatus(
             new UpdateStatus(
                 rollback ? State.ROLLBACK_COMPLETED : State.COMPLETED,
                 status == null ? tx.now() : status.startedAt(),
                 tx.now(),
-                rollback ? "rollback completed" : "update completed")));
+                rollback ? "rollback completed" + aborted : "update completed")));
   }
 
   private static void pause(Transaction tx, Service service, State state, String message) {
@@ -390,7 +400,7 @@ public final class Updater implements Reconciler {
   private static void fail(
       Transaction tx, ServiceId id, UpdatePolicy policy, boolean rollback, String cause) {
     Service service = tx.service(id);
-    if (service == null) {
+    if (service == null || service.hold() != null) { // a later release has come in this turn
       return;
     }
     if (rollback) {
@@ -417,7 +427,7 @@ public final class Updater implements Reconciler {
     public void completed(Transaction tx, Rollout rollout) {
       rollouts.remove(rollout.service(), rollout);
       Service service = tx.service(rollout.service());
-      if (service != null) {
+      if (service != null && service.hold() == null) {
         complete(tx, service, rollout.isRollback());
       }
     }
@@ -450,7 +460,7 @@ public final class Updater implements Reconciler {
     /** Notes in the status what a roll-out waits for; empty for nothing. */
     private static void say(Transaction tx, Service service, String awaited) {
       UpdateStatus status = service.updateStatus();
-      if (status != null) {
+      if (status != null && service.hold() == null) {
         String message = status.message().replaceFirst(WAITS + ".*", "");
         if (!awaited.isEmpty()) {
           message += WAITS + awaited;

@@ -74,7 +74,7 @@ final class HistoryIsLimited implements Invariant {
     if (service == null) {
       return false;
     }
-    int attempts = service.spec().task().effectiveRestart().maxAttempts();
+    int attempts = service.stable().spec().task().effectiveRestart().maxAttempts();
     int limit = attempts > 0 ? attempts + 1 : state.cluster().spec().taskHistoryLimit();
     Map<Integer, Run> runs = new HashMap<>();
     for (Task task : state.tasksIn(slot.service(), slot.key())) {
@@ -94,7 +94,8 @@ final class HistoryIsLimited implements Invariant {
 
   /** Crashes under the present spec count against the restart policy, and are kept for that. */
   private static boolean isAttempt(Service service, Task task) {
-    return task.specVersion() == service.specVersion() && task.state() != TaskState.SHUTDOWN;
+    return task.specVersion() == service.forSlot(task.slot()).specVersion()
+        && task.state() != TaskState.SHUTDOWN;
   }
 
   /** The tasks of a slot, of one run if it is a job, without what that has completed. */

@@ -46,8 +46,12 @@ final class RollbacksLeadToWhatWorked implements Invariant {
     if (!isOpen(before)) {
       good.add(release(before.spec()));
     }
+    if (after.hold() != null) { // also one that is promoted, runs, and has tasks left to replace
+      good.add(release(after.stable().spec()));
+    }
     if (before.specVersion() != after.specVersion()
         && after.previousVersion() == 0
+        && !(before.hold() != null && before.hold().stableVersion() == 0) // nothing has run yet
         && !good.contains(release(after.spec()))) {
       breach.accept(
           "service "

@@ -31,11 +31,18 @@ final class ScalingDownSparesTheHealthy implements Invariant {
           && change.after() instanceof Task after
           && before.isDesiredAlive()
           && before.status().isReady()
-          && after.desiredState() == TaskState.REMOVE) {
+          && after.desiredState() == TaskState.REMOVE
+          && !isOfHeldRelease(commit, after)) {
         ended.putIfAbsent(after.serviceId(), after);
       }
     }
     ended.forEach((service, task) -> look(commit.after(), service, task, breach));
+  }
+
+  /** Canaries come and go with their release, and take the place of a limited number of tasks. */
+  private static boolean isOfHeldRelease(Commit commit, Task task) {
+    Service before = commit.before().service(task.serviceId());
+    return before != null && !before.canarySlots().isEmpty();
   }
 
   private static void look(State state, ServiceId id, Task ended, Consumer<String> breach) {

@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Dependency.DependencyCondition;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Node;
@@ -67,7 +68,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   private Vacancies vacancies() {
-    return new Vacancies(state, service);
+    return new Vacancies(state, service.stable());
   }
 
   private void report(String what) {
@@ -156,7 +157,9 @@ record SettledService(State state, Service service, Instant now, Consumer<String
           report("has task " + task.id() + ", which is " + task.status());
         }
       } else if (isUpToDate(task)) {
-        lookAtPayloads(task);
+        if (service.hold() == null || service.isCanary(task)) { // the others wait for its end
+          lookAtPayloads(task);
+        }
       } else if (!isPaused()
           && vacancies().existAfter(task)
           && !waitsForRoom(service.updateStatus())
@@ -206,6 +209,15 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       if (isFilled(slot)) {
         filled.add(slot);
       }
+    }
+    Hold hold = service.hold();
+    for (int slot : service.canarySlots()) {
+      if (!filled.remove(new SlotKey.Numbered(slot)) || hold == null) {
+        report("has canary slot " + slot + " without a canary or without a held release");
+      }
+    }
+    if (hold != null && hold.stableVersion() == 0 && filled.isEmpty()) {
+      return; // its first tasks wait for a job
     }
     if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
       if (filled.size() != replicated.replicas()) {

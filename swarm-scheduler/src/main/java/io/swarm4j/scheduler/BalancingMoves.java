@@ -74,7 +74,8 @@ public final class BalancingMoves {
   public static boolean isRollingOut(Service service) {
     UpdateStatus status = service.updateStatus();
     return status != null
-        && (status.state() == UpdateStatus.State.UPDATING
+        && (service.hold() != null
+            || status.state() == UpdateStatus.State.UPDATING
             || status.state() == UpdateStatus.State.ROLLBACK_STARTED);
   }
 

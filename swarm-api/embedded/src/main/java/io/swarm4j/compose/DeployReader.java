@@ -36,7 +36,8 @@ final class DeployReader {
           "max_failure_ratio",
           "order",
           ExtensionReader.PROGRESS_DEADLINE,
-          ExtensionReader.WHILE_PAUSED);
+          ExtensionReader.WHILE_PAUSED,
+          ExtensionReader.HOLD);
   static final Vocabulary KEYS =
       Vocabulary.of(
               "mode",
@@ -229,6 +230,7 @@ final class DeployReader {
     fields.ifPresent(ExtensionReader.PROGRESS_DEADLINE, Value::duration, builder::progressDeadline);
     fields.ifPresent(
         ExtensionReader.WHILE_PAUSED, ExtensionReader::whilePaused, builder::whilePaused);
+    ExtensionReader.hold(fields, builder);
     Origins origins = Origins.at(section).put("maxFailureRatio", fields, "max_failure_ratio");
     return section.reading().build(origins, builder::build);
   }

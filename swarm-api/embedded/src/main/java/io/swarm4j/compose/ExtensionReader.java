@@ -10,6 +10,8 @@ import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobSchedule.MissedRuns;
 import io.swarm4j.model.UpdatePolicy.WhilePaused;
+import io.swarm4j.model.UpdatePolicyBuilder;
+import io.swarm4j.model.internal.ReleaseLabels;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,6 +29,9 @@ final class ExtensionReader {
   /** Of {@code update_config}: what becomes of a failed slot while the roll-out is paused. */
   static final String WHILE_PAUSED = "x-while-paused";
 
+  /** Of {@code update_config}: what a new release waits for. */
+  static final String HOLD = "x-hold";
+
   /** Of {@code deploy}: what happens to tasks whose node is unreachable. */
   static final String ON_DISCONNECT = "x-on-disconnect";
 
@@ -36,6 +41,8 @@ final class ExtensionReader {
   /** Of {@code deploy}: what else a service can say to a swarm. */
   static final String SWARM4J = "x-swarm4j";
 
+  static final Vocabulary HOLD_KEYS =
+      Vocabulary.of("before", "canaries", "canary_share", "promote_after", "approval");
   static final Vocabulary DISCONNECT = Vocabulary.of("policy", "after", "on_return");
   static final Vocabulary JOB_KEYS =
       Vocabulary.of(
@@ -80,6 +87,17 @@ final class ExtensionReader {
 
   static @Nullable WhilePaused whilePaused(Value value) {
     return value.oneOf(PAUSED);
+  }
+
+  /** Adds to an update policy what its releases wait for. */
+  static void hold(ComposeFields update, UpdatePolicyBuilder policy) {
+    ComposeFields fields = update.optionalChild(HOLD, HOLD_KEYS);
+    fields.ifPresent("before", Value::textsOrOne, policy::before);
+    fields.ifPresent("canaries", value -> value.parse(ReleaseLabels::canaries), policy::canaries);
+    fields.ifPresent(
+        "canary_share", value -> value.parse(ReleaseLabels::share), policy::canaryShare);
+    fields.ifPresent("promote_after", Value::duration, policy::promoteAfter);
+    fields.ifPresent("approval", Value::bool, policy::approval);
   }
 
   static @Nullable DisconnectPolicy disconnect(Value section) {

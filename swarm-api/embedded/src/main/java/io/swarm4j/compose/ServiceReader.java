@@ -15,6 +15,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.ServiceSpecBuilder;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskSpecBuilder;
+import io.swarm4j.model.internal.ReleaseLabels;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -89,7 +90,8 @@ final class ServiceReader {
     RuleReader rules =
         new RuleReader(deploy, other -> names.contains(other) ? prefixed(section, other) : other);
     TaskSpec task = task(service, deploy, shortName, mode, rules);
-    Map<String, String> labels = PlacementLabels.others(Definition.labels(deploy));
+    Map<String, String> labels =
+        ReleaseLabels.others(PlacementLabels.others(Definition.labels(deploy)));
     labels.put(Stack.IMAGE_LABEL, task.container().image());
     ServiceSpecBuilder builder =
         ServiceSpec.builder()
@@ -98,6 +100,15 @@ final class ServiceReader {
             .mode(mode)
             .endpoint(endpoint(service, deploy));
     deploy.ifPresent("update_config", DeployReader::update, builder::update);
+    deploy.ifPresent(
+        "labels",
+        value ->
+            value
+                .reading()
+                .build(
+                    Origins.at(value),
+                    () -> ReleaseLabels.read(builder.update(), Definition.labels(deploy))),
+        builder::update);
     deploy.ifPresent("rollback_config", DeployReader::rollback, builder::rollback);
     deploy.ifPresent(
         ExtensionReader.ON_DISCONNECT, ExtensionReader::disconnect, builder::disconnect);

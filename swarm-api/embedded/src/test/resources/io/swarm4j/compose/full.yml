@@ -84,6 +84,7 @@ services:
         order: start-first
         x-progress-deadline: 10m
         x-while-paused: hold
+        x-hold: {before: [], canaries: 1, canary_share: 10%, promote_after: 5m, approval: true}
       rollback_config: *update
       x-on-disconnect: {policy: replace, after: 5m, on_return: original}
       x-swarm4j:

@@ -44,6 +44,7 @@ public final class Disclosure {
           "PortSpec.name",
           "PortSpec.bind",
           "Dependency.service",
+          "UpdatePolicy.before",
           "JobSchedule.cron",
           "JobSchedule.zone",
           "JobPolicy.required",

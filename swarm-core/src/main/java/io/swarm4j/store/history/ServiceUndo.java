@@ -1,5 +1,6 @@
 package io.swarm4j.store.history;
 
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Service.SpecRevision;
 import io.swarm4j.model.ServiceId;
@@ -23,12 +24,16 @@ record ServiceUndo(
     long previousVersion,
     @Nullable UpdateStatus updateStatus,
     @Nullable Instant removed,
-    List<SpecRevision> dropped)
+    List<SpecRevision> dropped,
+    @Nullable Hold hold,
+    List<Integer> canarySlots)
     implements ObjectUndo {
 
   static boolean isOfNote(Service before, Service after) {
     return before.specVersion() != after.specVersion()
         || !Objects.equals(before.updateStatus(), after.updateStatus())
+        || !Objects.equals(before.hold(), after.hold())
+        || !before.canarySlots().equals(after.canarySlots())
         || !Objects.equals(before.removed(), after.removed())
         || !dropped(before, after).isEmpty();
   }
@@ -40,7 +45,9 @@ record ServiceUndo(
         before.previousVersion(),
         before.updateStatus(),
         before.removed(),
-        HiddenValues.hide(dropped(before, after), before));
+        HiddenValues.hide(dropped(before, after), before),
+        before.hold(),
+        before.canarySlots());
   }
 
   private static List<SpecRevision> dropped(Service before, Service after) {
@@ -79,6 +86,8 @@ record ServiceUndo(
         removed,
         service.rollouts().stream().filter(each -> each.toVersion() <= specVersion).toList(),
         service.envKnownFrom(),
-        false);
+        false,
+        hold,
+        canarySlots);
   }
 }

@@ -196,7 +196,7 @@ final class AllocatorState {
         dirtyServices.remove(id);
         drainedServices.add(id);
       }
-    } else if (before == null || !before.spec().equals(after.spec())) {
+    } else if (before == null || !before.stable().spec().equals(after.stable().spec())) {
       dirtyServices.add(after.id());
     }
   }
@@ -224,7 +224,7 @@ final class AllocatorState {
           .filter(service -> !service.isRemoved())
           .filter(
               service ->
-                  !service.scope().isEmpty() || NetworkLookup.publishesIngress(service.spec()))
+                  !service.scope().isEmpty() || NetworkLookup.publishesIngress(service.stable().spec()))
           .forEach(service -> dirtyServices.add(service.id()));
     }
     waiters.freed(after.id());

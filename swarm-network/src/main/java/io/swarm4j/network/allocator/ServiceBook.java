@@ -8,6 +8,7 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.network.allocator.Wishes.Wish;
@@ -81,7 +82,7 @@ final class ServiceBook {
       reserve(
           state,
           service,
-          Wishes.ofService(state.in(service.scope()), service.spec(), null),
+          Wishes.ofService(state.in(service.scope()), service.stable().spec(), null),
           reserved);
       remember(reservations, service.id(), reserved);
     }
@@ -104,9 +105,10 @@ final class ServiceBook {
   }
 
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
+    ServiceSpec spec = service.stable().spec(); // a held release changes no port or address
     State scope = tx.in(service.scope());
-    Wishes wishes = Wishes.ofService(scope, service.spec(), networks.ingress());
-    if (isolates && Wishes.isRouted(scope, service.spec())) {
+    Wishes wishes = Wishes.ofService(scope, spec, networks.ingress());
+    if (isolates && Wishes.isRouted(scope, spec)) {
       wishes = wishes.and(networks.ingress(), networks.ingress());
     }
     if (wishes.shortage() != null) {
@@ -123,13 +125,13 @@ final class ServiceBook {
     List<VirtualIp> vips = new ArrayList<>();
     List<VirtualIp> reserved = new ArrayList<>();
     Shortage shortage = reserve(tx, service, wishes, reserved);
-    if (shortage == null && service.spec().endpoint().mode() == EndpointMode.VIP) {
+    if (shortage == null && spec.endpoint().mode() == EndpointMode.VIP) {
       shortage = allocateVirtualIps(tx, service, wishes, former, vips);
     }
     List<PortSpec> granted = List.of();
     if (shortage == null) {
       List<PortSpec> before = ports.portsOf(service.id());
-      Assignment assignment = ports.assign(service.id(), service.spec().endpoint().ports(), spoken);
+      Assignment assignment = ports.assign(service.id(), spec.endpoint().ports(), spoken);
       if (assignment instanceof Assignment.Granted all) {
         granted = all.ports();
         if (!before.equals(granted)) {
@@ -158,7 +160,7 @@ final class ServiceBook {
 
   /** Others may wait for ports that the service no longer wants. */
   private void shed(Transaction tx, Service service) {
-    if (ports.shed(service.id(), service.spec().endpoint().ports())) {
+    if (ports.shed(service.id(), service.stable().spec().endpoint().ports())) {
       waiters.freed(Shortage.Scarce.PORTS);
       Endpoint rest = new Endpoint(ports.portsOf(service.id()), service.endpoint().virtualIps());
       tx.put(service.withEndpoint(rest));

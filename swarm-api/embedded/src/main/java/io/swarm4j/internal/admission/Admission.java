@@ -146,6 +146,7 @@ public final class Admission {
         routes,
         "true or false");
     dependencies(spec, check);
+    ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
     size(spec, self, check);
     mounts(spec, before, check);
     new QuotaCheck(state, together.values()).check(check, spec, before);
@@ -259,8 +260,7 @@ public final class Admission {
     while (!open.isEmpty()) {
       String name = open.remove();
       if (!waits.containsKey(name)) {
-        Service stored = state.serviceNamed(name);
-        ServiceSpec other = together.getOrDefault(name, stored == null ? null : stored.spec());
+        ServiceSpec other = specNamed(name);
         if (other != null) {
           List<String> next = dependenciesOf(other);
           waits.put(name, next);
@@ -269,6 +269,12 @@ public final class Admission {
       }
     }
     return waits;
+  }
+
+  /** The spec that a service has, or gets in the same step; null if there is no such service. */
+  private @Nullable ServiceSpec specNamed(String name) {
+    Service stored = state.serviceNamed(name);
+    return together.getOrDefault(key(name), stored == null ? null : stored.spec());
   }
 
   private static List<String> dependenciesOf(ServiceSpec spec) {

@@ -27,7 +27,7 @@ record PublishedPorts(View view, Service service, Set<String> running) {
           .thenComparing(Node::hostname);
 
   URI uri(int number) {
-    List<PortSpec> declared = service.spec().endpoint().ports();
+    List<PortSpec> declared = service.stable().spec().endpoint().ports();
     PortSpec port =
         find(service.endpoint().ports(), number)
             .or(() -> find(declared, number))

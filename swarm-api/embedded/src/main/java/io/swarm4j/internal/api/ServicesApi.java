@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {
     host.admission(tx).newService(spec);
-    return tx.put(Service.create(id, spec));
+    return ServiceWrites.create(tx, id, spec);
   }
 
   @Override
@@ -280,6 +281,32 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
     ServiceSpec earlier = ServiceWrites.kept(present, specVersion);
     host.admission(tx).changedService(present, earlier);
     return ServiceWrites.rollback(tx, present, specVersion);
+  }
+
+  @Override
+  public Service promote(String service) {
+    return host.join(promoteAsync(service));
+  }
+
+  @Override
+  public CompletionStage<Service> promoteAsync(String service) {
+    return onNewest(tx -> ServiceWrites.promote(tx, Lookup.service(tx, service)));
+  }
+
+  @Override
+  public Service abort(String service) {
+    return host.join(abortAsync(service));
+  }
+
+  @Override
+  public CompletionStage<Service> abortAsync(String service) {
+    return onNewest(tx -> ServiceWrites.abort(tx, Lookup.service(tx, service)));
+  }
+
+  /** A follower that lags behind would refuse what the leader accepts. */
+  private CompletionStage<Service> onNewest(Function<Transaction, Service> request) {
+    return host.forUsers(
+        host.state().caughtUp().thenCompose(Actor.keep(current -> host.submit(request))));
   }
 
   @Override

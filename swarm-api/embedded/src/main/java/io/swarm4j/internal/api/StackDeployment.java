@@ -213,10 +213,13 @@ final class StackDeployment {
         pins.pin(withUsableAddresses(wanted), present == null ? null : present.spec());
     if (present != null) {
       spec = spec.withLeftOut(present.spec().leftOut()); // a file says nothing of that
+      if (spec.task().forceUpdate() == 0) { // or each rotation would be followed by a release
+        spec = spec.withTask(spec.task().withForceUpdate(present.spec().task().forceUpdate()));
+      }
     }
     if (present == null) {
       admission.newService(spec);
-      tx.put(Service.create(ids.service(), spec));
+      ServiceWrites.create(tx, ids.service(), spec);
       created.add("service " + spec.name());
     } else if (present.spec().equals(spec)) {
       unchanged.add("service " + spec.name());

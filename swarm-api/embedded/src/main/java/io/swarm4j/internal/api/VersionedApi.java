@@ -140,9 +140,9 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     ContainerSpec container =
         repinned(task.container(), news, reference -> Rotations.pins(tx, reference, news));
     if (!container.equals(task.container())) {
-      ServiceWrites.update(tx, service, service.spec().withTask(task.withContainer(container)));
+      ServiceWrites.renew(tx, service, service.spec().withTask(task.withContainer(container)));
     } else if (Rotations.needsRestart(tx, container, news)) {
-      ServiceWrites.force(tx, service);
+      ServiceWrites.renew(tx, service, service.spec());
     }
   }
 

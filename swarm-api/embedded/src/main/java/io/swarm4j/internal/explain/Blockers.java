@@ -62,7 +62,7 @@ final class Blockers {
         && service.spec().effectiveJob().schedule() == null) {
       return "run " + last.iteration() + " failed, " + last.message();
     }
-    if (ServiceWrites.isPaused(service)) {
+    if (ServiceWrites.hasFailed(service)) {
       return "its update is paused";
     }
     if (!service.spec().mode().isJob()

@@ -6,6 +6,7 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.ServiceAccount;
 import io.swarm4j.ServiceAccount.Standing;
 import io.swarm4j.ServiceHealth;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.RestartPolicy;
@@ -17,14 +18,15 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
-import io.swarm4j.scheduler.BalancingMoves;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,7 +74,8 @@ public record Convergences(
     if (update == null || update.state() == UpdateStatus.State.COMPLETED) {
       return Tally.isChanging(view, service);
     }
-    return BalancingMoves.isRollingOut(service);
+    return update.state() == UpdateStatus.State.UPDATING
+        || update.state() == UpdateStatus.State.ROLLBACK_STARTED;
   }
 
   /**
@@ -85,6 +88,10 @@ public record Convergences(
         || service.spec().mode().isJob()
         || isOnItsWay(service)) {
       return Instant.MAX;
+    }
+    if (service.hold() != null) {
+      Instant due = steadyAt(service, service.hold());
+      return due.isAfter(now) ? due : Instant.MAX;
     }
     Tally tally = Tally.of(view, service, steady);
     return tally.isReached(service) && tally.steadyAt().isAfter(now)
@@ -117,6 +124,12 @@ public record Convergences(
 
   private Verdict judge(Service service, Tally tally) {
     UpdateStatus update = service.updateStatus();
+    if (update != null && service.hold() != null) {
+      Hold hold = service.hold();
+      return update.state() != UpdateStatus.State.PAUSED || steadyAt(service, hold).isAfter(now)
+          ? underWay(update.message(), hold.since())
+          : stopped(service, update.message(), hold.since());
+    }
     if (update != null) {
       switch (update.state()) {
         case UPDATING, ROLLBACK_STARTED -> {
@@ -152,6 +165,11 @@ public record Convergences(
         "nothing is left to do",
         tally.running() == 0 ? service.meta().updatedAt() : tally.steadyAt().minus(steady),
         new Convergence.Converged(service, tally.running()));
+  }
+
+  /** When the canaries of a held release have run for long enough. */
+  private Instant steadyAt(Service service, Hold hold) {
+    return service.canarySlots().isEmpty() ? Instant.MIN : hold.since().plus(steady);
   }
 
   private static Verdict underWay(String what, Instant since) {
@@ -215,7 +233,28 @@ public record Convergences(
   }
 
   private List<Problem> problems(Service service) {
-    return Troubles.of(view, service, ports, placement, now, steady);
+    List<Problem> problems =
+        new ArrayList<>(Troubles.of(view, service, ports, placement, now, steady));
+    Service job = awaitedJob(service);
+    if (job != null) {
+      problems.addAll(Troubles.of(view, job, List.of(), placement, now, Duration.ZERO));
+    }
+    return problems;
+  }
+
+  /** The job that a held release waits for, or that has failed; null if there is none. */
+  private @Nullable Service awaitedJob(Service service) {
+    Hold hold = service.hold();
+    return hold == null
+        ? null
+        : service.spec().effectiveUpdate().before().stream()
+            .filter(job -> !hold.completedJobs().contains(job))
+            .limit(1)
+            .flatMap(job -> ReleaseLabels.jobNames(service.spec(), job).stream())
+            .map(view.in(service.scope())::serviceNamed)
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse(null);
   }
 
   /** The outcome of waiting for too short a time. */
@@ -284,7 +323,7 @@ public record Convergences(
     int unhealthy = 0;
     for (Task task : view.tasksOf(service.id())) {
       TaskHealth health = task.status().health();
-      if (task.isDesiredAlive() && !task.state().isTerminal()) {
+      if (task.isDesiredAlive() && !task.state().isTerminal() && !service.isCanary(task)) {
         running += task.state() == TaskState.RUNNING ? 1 : 0;
         if (Tally.serves(view, task) && !Tally.isInCrashLoop(view, service, task.slot(), now)) {
           ready++;

@@ -54,6 +54,9 @@ public record Tally(
     boolean ended = false;
     Instant steadyAt = Instant.MIN;
     for (Task task : view.tasksOf(service.id())) {
+      if (service.isCanary(task)) {
+        continue; // an extra one
+      }
       if (!task.isDesiredAlive()) {
         ended |= endedByItself(task);
       } else if (runs(view, service, task)) {
@@ -188,9 +191,10 @@ public record Tally(
       return job.totalCompletions();
     }
     int nodes = 0;
-    ImageNodes images = new ImageNodes(view.nodes(), service.spec().task());
+    Service stable = service.stable();
+    ImageNodes images = new ImageNodes(view.nodes(), stable.spec().task());
     for (Node node : view.nodes()) {
-      nodes += isWanted(view, service, node, images) ? 1 : 0;
+      nodes += isWanted(view, stable, node, images) ? 1 : 0;
     }
     return nodes;
   }

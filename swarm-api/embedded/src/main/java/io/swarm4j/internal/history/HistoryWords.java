@@ -4,6 +4,7 @@ import io.swarm4j.HistoryEntry;
 import io.swarm4j.HistoryEntry.Kind;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.FieldChange;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
@@ -243,10 +244,24 @@ public final class HistoryWords {
     UpdateStatus update = is.updateStatus();
     List<FieldChange> fields = new ArrayList<>(FieldChanges.of(was.spec(), is.spec()));
     if (!fields.isEmpty()) {
+      String message = update == null || was.hold() == null ? "" : update.message();
+      if (message.contains("release aborted")) {
+        String cause = message.contains(" due to ") ? Causes.ofRollout(message) : "";
+        return entry(
+            is,
+            Kind.CHANGED,
+            fields,
+            "has aborted its release: " + FieldChanges.text(fields),
+            cause,
+            cause.isEmpty() ? "" : "orchestrator");
+      }
       return entry(is, Kind.CHANGED, fields, "was changed: " + FieldChanges.text(fields), "", "");
     }
     UpdateStatus.State old = was.updateStatus() == null ? null : was.updateStatus().state();
     FieldChanges.add(fields, "update", old, update == null ? null : update.state());
+    if (was.hold() != null || is.hold() != null) {
+      return held(was, is, fields);
+    }
     return entry(
         is,
         Kind.CHANGED,
@@ -255,6 +270,46 @@ public final class HistoryWords {
         update == null || update.state().name().endsWith("COMPLETED")
             ? ""
             : Causes.ofRollout(update.message()),
+        "orchestrator");
+  }
+
+  /** A step of a held release. */
+  private HistoryEntry held(Service was, Service is, List<FieldChange> fields) {
+    Hold before = was.hold();
+    Hold after = is.hold();
+    FieldChanges.add(
+        fields,
+        "hold",
+        before == null ? null : before.stage(),
+        after == null ? null : after.stage());
+    String message = is.updateStatus() == null ? "" : is.updateStatus().message();
+    if (after == null) {
+      boolean byHand =
+          was.updateStatus() != null && was.updateStatus().state() == UpdateStatus.State.PAUSED;
+      return entry(
+          is,
+          Kind.CHANGED,
+          fields,
+          "was promoted, and rolls out its release",
+          "",
+          byHand ? "" : "orchestrator");
+    } else if (after.promoted() && before != null && !before.promoted()) {
+      return entry(is, Kind.CHANGED, fields, "is to be promoted", "", "");
+    } else if (after.stage() == Hold.Stage.FAILED) {
+      return entry(
+          is,
+          Kind.CHANGED,
+          fields,
+          "holds a failed release",
+          Causes.ofRollout(message),
+          "orchestrator");
+    }
+    return entry(
+        is,
+        Kind.CHANGED,
+        fields,
+        message.replaceFirst("^release held,?", "holds its release and"),
+        "",
         "orchestrator");
   }
 

@@ -1,0 +1,140 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Check;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.LabelReader;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.internal.ReleaseLabels;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Refuses jobs before a release that cannot run, and canaries where they would do harm. */
+final class ReleaseCheck {
+  private ReleaseCheck() {}
+
+  /**
+   * Records the faults of a spec.
+   *
+   * @param present its spec so far; null for a new service
+   * @param specs the spec that a service of a name has, or gets in the same step
+   * @param alone whether it is written without the other services of its stack
+   */
+  static void check(
+      Check check,
+      ServiceSpec spec,
+      @Nullable ServiceSpec present,
+      Function<String, @Nullable ServiceSpec> specs,
+      boolean alone) {
+    UpdatePolicy policy = spec.effectiveUpdate();
+    List<String> known = present == null ? List.of() : present.effectiveUpdate().before();
+    for (String name : policy.before()) {
+      ServiceSpec job =
+          ReleaseLabels.jobNames(spec, name).stream()
+              .map(specs)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse(null);
+      if (job == null) {
+        // The docker CLI deploys a stack in any order; the release then waits for its job.
+        boolean mayCome = alone && (ReleaseLabels.isOfStack(spec) || known.contains(name));
+        check.that(
+            mayCome,
+            Fault.Code.UNKNOWN_REFERENCE,
+            "update.before",
+            name,
+            "an existing job; create it first");
+      } else {
+        check
+            .that(
+                job.mode().isJob(),
+                Fault.Code.CONTRADICTION,
+                "update.before",
+                name,
+                "a job: a service of the mode replicated-job or global-job")
+            .that(
+                job.effectiveJob().required().isEmpty(),
+                Fault.Code.CONTRADICTION,
+                "update.before",
+                name,
+                "a job without required parameters; give them defaults");
+      }
+    }
+    check
+        .that(
+            !spec.effectiveRollback().holdsReleases(),
+            Fault.Code.CONTRADICTION,
+            "rollback",
+            ReleaseLabels.write(spec.effectiveRollback()).keySet(),
+            "no jobs, canaries or approval: a rollback is not held; set them in the update policy")
+        .that(
+            policy.canaryShare() == null || policy.canaries() > 0,
+            Fault.Code.CONTRADICTION,
+            "update.canaryShare",
+            policy.canaryShare(),
+            "a share only with canaries; set their number, too")
+        .that(
+            policy.promoteAfter() == null || policy.canaries() > 0 || policy.approval(),
+            Fault.Code.CONTRADICTION,
+            "update.promoteAfter",
+            policy.promoteAfter(),
+            "a time only with canaries or approval; set one of them, too")
+        .that(
+            !LabelReader.isAny(ReleaseLabels.PREFIX, spec.labels())
+                || (present != null && LabelReader.isAny(ReleaseLabels.PREFIX, present.labels())),
+            Fault.Code.UNSUPPORTED,
+            "labels",
+            ReleaseLabels.PREFIX + "*",
+            "these labels in compose files and the docker CLI only; in Java, set the fields of UpdatePolicy");
+    if (policy.canaries() > 0) {
+      canaries(check, spec, policy);
+    }
+  }
+
+  private static void canaries(Check check, ServiceSpec spec, UpdatePolicy policy) {
+    String obstacle = obstacle(spec);
+    Integer share = policy.canaryShare();
+    check
+        .that(
+            obstacle.isEmpty(),
+            Fault.Code.CONTRADICTION,
+            "update.canaries",
+            policy.canaries(),
+            "0 on a service that " + obstacle + "; use approval to hold its releases")
+        .that(
+            share == null || share == 0 || spec.endpoint().mode() == EndpointSpec.EndpointMode.VIP,
+            Fault.Code.CONTRADICTION,
+            "update.canaryShare",
+            share,
+            "0 or none with the endpoint mode dnsrr, where clients choose the task");
+  }
+
+  /** Why a task beside the others would do harm, or get no share; empty if it would not. */
+  private static String obstacle(ServiceSpec spec) {
+    if (spec.isFenced()) {
+      return "is fenced, because a canary would work beside the task of each slot";
+    }
+    if (spec.endpoint().ports().stream()
+        .anyMatch(port -> port.publishMode() == PortSpec.PublishMode.HOST)) {
+      return "publishes a port in host mode, which two tasks of a node cannot share";
+    }
+    if (spec.task().networks().stream().anyMatch(network -> network.address() != null)) {
+      return "has a fixed address, which only one task can have";
+    }
+    for (Mount mount : spec.task().container().mounts()) {
+      String source = mount.source();
+      boolean ofSlot = source != null && source.contains(".Task.Slot");
+      if (ofSlot || (mount.isLocalData() && !mount.readOnly())) {
+        return "keeps data in the mount "
+            + mount.target()
+            + ", because a canary would be a second writer or start without the data";
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,129 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Hold;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The extra slots in which a held release runs. They are numbered, also those of a global service,
+ * and {@link ReplicatedServices} keeps them filled like any other.
+ */
+final class Canaries {
+  private Canaries() {}
+
+  /** How many canaries the service's policy asks for now. */
+  static int wanted(State state, Service service) {
+    int tasks =
+        service.spec().mode() instanceof ServiceMode.Replicated mode
+            ? mode.replicas()
+            : (int)
+                state.nodes().stream()
+                    .filter(node -> !node.mustBeEmpty())
+                    .filter(service.spec().task().placement()::allows)
+                    .count();
+    return service.spec().effectiveUpdate().canariesOf(tasks);
+  }
+
+  /**
+   * Removes the tasks of the slots beyond {@code count}, and those of an earlier release.
+   *
+   * @return the service, not stored yet, with that many canary slots
+   */
+  static Service resize(Transaction tx, Service service, int count) {
+    Hold hold = service.hold();
+    List<Integer> slots = new ArrayList<>();
+    for (int number : service.canarySlots()) {
+      List<Task> tasks = tasks(tx, service, number);
+      boolean stays = hold != null && slots.size() < count;
+      if (stays) {
+        slots.add(number);
+      }
+      for (Task task : tasks) {
+        if (hold == null || !stays || task.specVersion() < hold.version()) {
+          TaskWrites.remove(tx, task, "no longer a canary");
+        }
+      }
+    }
+    for (int number = 1; slots.size() < count; number++) {
+      if (tasks(tx, service, number).isEmpty() && !slots.contains(number)) {
+        slots.add(number);
+      }
+    }
+    return service.withCanarySlots(slots);
+  }
+
+  private static List<Task> tasks(State state, Service service, int slot) {
+    return state.tasksIn(service.id(), new SlotKey.Numbered(slot));
+  }
+
+  /** The canaries that serve, at most one for each slot. */
+  static List<Task> ready(State state, Service service) {
+    return service.canarySlots().stream()
+        .flatMap(slot -> tasks(state, service, slot).stream().filter(Canaries::serves).limit(1))
+        .toList();
+  }
+
+  private static boolean serves(Task task) {
+    return task.isDesiredAlive() && task.status().isServing() && !LostNodes.isCutOff(task);
+  }
+
+  /**
+   * Whether the node of a task vouches for its status; under a new leader it has to report first.
+   */
+  static boolean isConfirmed(Transaction state, Task task) {
+    Node node = PendingStarts.nodeOf(state, task);
+    return node != null && node.status().state() == Node.NodeState.READY;
+  }
+
+  /** The canaries that have ended by themselves, at most one for each slot. */
+  static List<Task> failed(State state, Service service) {
+    return service.canarySlots().stream()
+        .flatMap(
+            slot ->
+                tasks(state, service, slot).stream()
+                    .filter(task -> task.desiredState() != TaskState.REMOVE)
+                    .filter(RestartHistory::endedByItself)
+                    .limit(1))
+        .toList();
+  }
+
+  /**
+   * Makes ordinary tasks of the canaries: as many old slots go in the same step, those first that
+   * do not serve. A global service has its tasks by node, and so keeps no canary.
+   *
+   * @return the service, not stored yet, without canary slots
+   */
+  static Service adopt(Transaction tx, Service service) {
+    if (!(service.spec().mode() instanceof ServiceMode.Replicated mode)) {
+      return resize(tx, service, 0);
+    }
+    List<SlotKey> old = new ArrayList<>();
+    for (SlotKey slot : tx.slotsOf(service.id())) {
+      if (!service.isCanary(slot)
+          && tx.tasksIn(service.id(), slot).stream().anyMatch(Task::isDesiredAlive)) {
+        old.add(slot);
+      }
+    }
+    old.sort(
+        Comparator.comparing(
+                (SlotKey slot) ->
+                    tx.tasksIn(service.id(), slot).stream().anyMatch(Canaries::serves))
+            .thenComparing(Comparator.reverseOrder()));
+    int canaries = service.canarySlots().size();
+    int surplus = Math.min(canaries, old.size() + canaries - mode.replicas());
+    for (SlotKey slot : old.subList(0, Math.max(0, surplus))) {
+      tx.tasksIn(service.id(), slot)
+          .forEach(task -> TaskWrites.remove(tx, task, "replaced by a promoted canary"));
+    }
+    return service.withCanarySlots(List.of());
+  }
+}

@@ -1,0 +1,255 @@
+package io.swarm4j.orchestrator;
+
+import io.swarm4j.model.Hold;
+import io.swarm4j.model.Hold.Stage;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.RolloutRecord.Outcome;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.UpdatePolicy.FailureAction;
+import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.UpdateStatus.State;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Takes held releases through their stages: jobs, canaries, promotion. After that the {@link
+ * Updater} rolls out what is left.
+ *
+ * <p>Each step is derived from the stored {@link Hold} and is one write, so that a new leader
+ * continues where the last one stopped.
+ */
+final class Releases {
+  /** The docker CLI deploys a stack service by service: a job's new spec may be yet to come. */
+  private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
+
+  /** No canary is promoted sooner, so that code which fails on its first line replaces nothing. */
+  private static final Duration LEAST_HEALTHY = Duration.ofSeconds(1);
+
+  private final Control control;
+  private final Set<ServiceId> held = new LinkedHashSet<>();
+  private final Set<ServiceId> dirty = new LinkedHashSet<>();
+  private final Map<ServiceId, Timer> alarms = new HashMap<>();
+
+  Releases(Control control, Transaction tx) {
+    this.control = control;
+    tx.services().forEach(this::note);
+  }
+
+  private void note(Service service) {
+    if (service.hold() != null || !service.canarySlots().isEmpty()) {
+      held.add(service.id());
+      dirty.add(service.id());
+    }
+  }
+
+  /** As {@link Reconciler#reconcile}. */
+  void reconcile(List<Change> changes, Transaction tx) {
+    for (Change change : changes) {
+      if (change.after() instanceof Service service) {
+        note(service);
+      }
+      if (held.isEmpty()) {
+        continue;
+      }
+      if (change.latest() instanceof Task task) {
+        if (held.contains(task.serviceId())) {
+          dirty.add(task.serviceId());
+        }
+      } else if (change.latest() instanceof Node
+          || (change.latest() instanceof Service job && job.spec().mode().isJob())) {
+        dirty.addAll(held);
+      }
+    }
+    for (Iterator<ServiceId> i = dirty.iterator(); i.hasNext() && !tx.isFull(); ) {
+      ServiceId id = i.next();
+      i.remove();
+      look(tx, id);
+    }
+    if (!dirty.isEmpty()) {
+      control.again();
+    }
+  }
+
+  private void look(Transaction tx, ServiceId id) {
+    Objects.requireNonNullElse(alarms.remove(id), Timer.NONE).cancel();
+    Service service = tx.service(id);
+    if (service == null || service.isRemoved()) {
+      held.remove(id);
+    } else if (service.hold() == null) {
+      held.remove(id);
+      store(tx, Canaries.resize(tx, service, 0));
+    } else {
+      runJobs(tx, service, service.hold());
+    }
+  }
+
+  private void runJobs(Transaction tx, Service service, Hold hold) {
+    boolean jobsDone = hold.completedJobs().containsAll(service.spec().effectiveUpdate().before());
+    if (hold.stage() == Stage.FAILED && jobsDone) {
+      return; // a canary has failed; after the failure of a job, a new spec of that is tried
+    }
+    boolean settled =
+        jobsDone
+            || !ReleaseLabels.isOfStack(service.spec())
+            || isDue(service, status(service).startedAt().plus(REST_OF_STACK));
+    ReleaseJobs.Progress jobs = ReleaseJobs.advance(tx, service, hold, settled);
+    Service present = service.withHold(jobs.hold());
+    if (jobs.failed()) {
+      fail(tx, present, jobs.awaited());
+    } else if (!jobs.awaited().isEmpty()) {
+      enter(
+          tx,
+          Canaries.resize(tx, present, 0),
+          Stage.JOBS,
+          State.UPDATING,
+          "waits for " + jobs.awaited());
+    } else if (hold.stableVersion() == 0) {
+      tx.put(present.withoutHold().withoutUpdateStatus()); // there is nothing to replace
+    } else {
+      runCanaries(tx, Canaries.resize(tx, present, Canaries.wanted(tx, present)), jobs.hold());
+    }
+  }
+
+  private void runCanaries(Transaction tx, Service service, Hold hold) {
+    UpdatePolicy policy = service.spec().effectiveUpdate();
+    int wanted = service.canarySlots().size();
+    List<Task> failed = Canaries.failed(tx, service);
+    if (policy.failureAction() != FailureAction.CONTINUE
+        && failed.size() > policy.maxFailureRatio() * wanted) {
+      fail(
+          tx,
+          service,
+          "failure of canary " + tx.nameOf(failed.get(0)) + ", " + error(failed.get(0)));
+      return;
+    }
+    List<Task> ready = Canaries.ready(tx, service);
+    if (ready.size() == wanted) {
+      awaitPromotion(tx, service, hold.in(Stage.READY, tx.now()), ready);
+      return;
+    }
+    Duration deadline = policy.progressDeadline();
+    if (deadline != null
+        && isDue(service, hold.in(Stage.CANARIES, tx.now()).since().plus(deadline))) {
+      fail(tx, service, "canaries that were not ready within " + ReleaseLabels.text(deadline));
+    } else {
+      enter(
+          tx,
+          service,
+          Stage.CANARIES,
+          State.UPDATING,
+          "waits for " + (wanted == 1 ? "its canary" : wanted + " canaries"));
+    }
+  }
+
+  /** The canary is removed, and this is what remains of its failure. */
+  private static String error(Task failed) {
+    String error = Disclosure.summary(failed.status()).err();
+    return error.isEmpty() ? "which has ended" : error;
+  }
+
+  private void awaitPromotion(Transaction tx, Service service, Hold hold, List<Task> ready) {
+    UpdatePolicy policy = service.spec().effectiveUpdate();
+    String canaries =
+        ready.isEmpty()
+            ? ""
+            : "has "
+                + (ready.size() == 1 ? "its canary" : ready.size() + " canaries")
+                + " ready and ";
+    boolean gated = !hold.promoted() && (policy.canaries() > 0 || policy.approval());
+    Duration healthy = gated ? policy.promoteAfter() : Duration.ZERO;
+    if (healthy == null) {
+      enter(
+          tx,
+          service,
+          Stage.READY,
+          State.PAUSED,
+          canaries
+              + "waits for \"swarm4j promote "
+              + service.name()
+              + "\" or \"swarm4j abort "
+              + service.name()
+              + "\"");
+      return;
+    }
+    boolean tooShort = !ready.isEmpty() && healthy.compareTo(LEAST_HEALTHY) < 0;
+    if (isDue(service, hold.since().plus(tooShort ? LEAST_HEALTHY : healthy))
+        && ready.stream().allMatch(task -> Canaries.isConfirmed(tx, task))) {
+      UpdateStatus status =
+          new UpdateStatus(State.UPDATING, status(service).startedAt(), null, "release promoted");
+      tx.put(
+          RolloutLog.begun(Canaries.adopt(tx, service), tx.now(), false, "")
+              .withoutHold()
+              .withUpdateStatus(status));
+    } else {
+      enter(
+          tx,
+          service,
+          Stage.READY,
+          State.UPDATING,
+          canaries + "is promoted" + (gated ? " after " + ReleaseLabels.text(healthy) : ""));
+    }
+  }
+
+  /** Whether a time has come; if not, the service is looked at again then. */
+  private boolean isDue(Service service, Instant time) {
+    if (!time.isAfter(control.now())) {
+      return true;
+    }
+    ServiceId id = service.id();
+    alarms.put(id, control.after(Duration.between(control.now(), time), later -> dirty.add(id)));
+    return false;
+  }
+
+  private static void fail(Transaction tx, Service service, String cause) {
+    Service bare = Canaries.resize(tx, service, 0);
+    Hold hold = Objects.requireNonNull(bare.hold());
+    boolean first = hold.stableVersion() == 0;
+    if (!first && bare.spec().effectiveUpdate().failureAction() == FailureAction.ROLLBACK) {
+      ServiceWrites.rollbackFailed(tx, bare, Holds.ABORTED + " due to " + cause);
+    } else if (hold.stage() != Stage.FAILED) {
+      String message =
+          "release held due to "
+              + cause
+              + "; update the service"
+              + (first ? "" : ", or abort the release");
+      UpdateStatus status = new UpdateStatus(State.PAUSED, status(bare).startedAt(), null, message);
+      Service paused = RolloutLog.ended(bare, tx.now(), Outcome.PAUSED, message);
+      tx.put(paused.withHold(hold.in(Stage.FAILED, tx.now())).withUpdateStatus(status));
+    }
+  }
+
+  private static void enter(
+      Transaction tx, Service service, Stage stage, State state, String what) {
+    Hold hold = Objects.requireNonNull(service.hold());
+    UpdateStatus status =
+        new UpdateStatus(state, status(service).startedAt(), null, "release held, " + what);
+    Service open =
+        RolloutLog.wasPaused(service) ? RolloutLog.begun(service, tx.now(), false, "") : service;
+    store(tx, open.withHold(hold.in(stage, tx.now())).withUpdateStatus(status));
+  }
+
+  private static UpdateStatus status(Service service) {
+    return Objects.requireNonNull(service.updateStatus(), "a held release has a status");
+  }
+
+  private static void store(Transaction tx, Service service) {
+    if (!service.equals(tx.service(service.id()))) {
+      tx.put(service);
+    }
+  }
+}
