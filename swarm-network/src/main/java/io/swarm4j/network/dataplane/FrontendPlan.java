@@ -15,6 +15,7 @@ import io.swarm4j.network.endpoint.BindAddresses;
 import io.swarm4j.network.endpoint.EndpointTable;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.network.endpoint.ServiceFrontend;
+import io.swarm4j.network.lb.Algorithm;
 import io.swarm4j.network.lb.Backend;
 import io.swarm4j.network.lb.BindFailure;
 import io.swarm4j.network.lb.Frontend;
@@ -203,11 +204,17 @@ public final class FrontendPlan {
       @Nullable NodeId node) {
     boolean tcp = place.protocol() == PortSpec.Protocol.TCP;
     FrontendOptions options = tcp ? how.options() : how.options().withProxyProtocolIn(false);
+    Algorithm algorithm = how.algorithm();
+    if (place.backends().stream().anyMatch(backend -> backend.weight() > 0)) {
+      // The nearest task, or the least busy one, would get more than its share beside canaries.
+      options = options.withSameNodeFirst(false);
+      algorithm = algorithm == Algorithm.LEAST_CONNECTIONS ? Algorithm.ROUND_ROBIN : algorithm;
+    }
     return new Frontend(
         node == null ? place.id() : place.id() + "@" + node,
         binds,
         tcp ? Protocol.TCP : Protocol.UDP,
-        how.algorithm(),
+        algorithm,
         tcp ? how.proxyProtocol() : ProxyProtocol.NONE,
         backends(place, node),
         options);
@@ -251,6 +258,7 @@ public final class FrontendPlan {
   private List<Backend> backends(ServiceFrontend place, @Nullable NodeId node) {
     List<Backend> backends = new ArrayList<>();
     for (ServiceFrontend.Backend backend : place.backends()) {
+      int weight = Math.max(1, backend.weight());
       if (isElsewhere(backend.node())) {
         Task task = view.task(backend.task());
         if (place.protocol() == PortSpec.Protocol.TCP && task != null) {
@@ -259,7 +267,8 @@ public final class FrontendPlan {
               new Backend(
                   backend.task().toString(),
                   new InetSocketAddress(own.toInetAddress(), backend.port()),
-                  backend.node().equals(node)));
+                  backend.node().equals(node),
+                  weight));
         }
         continue;
       }
@@ -268,7 +277,8 @@ public final class FrontendPlan {
               ? new InetSocketAddress(backend.address().toInetAddress(), backend.port())
               : ports.find(backend.address(), backend.port());
       if (at != null && (machine.held().test(backend.address()) || isTold(backend))) {
-        backends.add(new Backend(backend.task().toString(), at, backend.node().equals(node)));
+        backends.add(
+            new Backend(backend.task().toString(), at, backend.node().equals(node), weight));
       }
     }
     if (backends.isEmpty()

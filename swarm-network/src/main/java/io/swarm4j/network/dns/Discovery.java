@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code customer}, or an alias of it: the service's virtual address; where it has none, the
  *       addresses of its running tasks;
  *   <li>{@code tasks.customer}: the addresses of its running tasks;
+ *   <li>{@code canary.customer}: those of its running canaries, also if they get no share of the
+ *       connections, and so are behind no other name of the service;
  *   <li>{@code 2.customer}: that of the running task in slot 2; for a global service the slot is
  *       the node's id;
  *   <li>{@code customer.2.<task id>}: that of one running task;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Discovery implements NameResolver {
   private static final String TASKS = "tasks.";
+  private static final String CANARY = "canary.";
 
   private final Supplier<? extends State> states;
   private final Predicate<Ip> held;
@@ -185,6 +188,12 @@ public final class Discovery implements NameResolver {
       List<ServiceId> named = snapshot.names.services(network, key.substring(TASKS.length()));
       Set<Ip> found = new LinkedHashSet<>();
       named.forEach(id -> found.addAll(addresses(members(snapshot, id), network)));
+      return new Found(!named.isEmpty(), false, List.copyOf(found));
+    }
+    if (key.startsWith(CANARY)) {
+      List<ServiceId> named = snapshot.names.services(network, key.substring(CANARY.length()));
+      Set<Ip> found = new LinkedHashSet<>();
+      named.forEach(id -> found.addAll(addresses(canaries(snapshot.state, id), network)));
       return new Found(!named.isEmpty(), false, List.copyOf(found));
     }
     if (key.indexOf('.') > 0) {
@@ -360,7 +369,20 @@ public final class Discovery implements NameResolver {
   }
 
   private static List<Task> select(Snapshot snapshot, ServiceId service, MemberNames wanted) {
-    return snapshot.state.tasksOf(service).stream().filter(wanted::include).toList();
+    Service owner = snapshot.state.service(service);
+    return snapshot.state.tasksOf(service).stream()
+        .filter(task -> wanted.include(task) && (owner == null || !owner.withholdsTraffic(task)))
+        .toList();
+  }
+
+  private static List<Task> canaries(State state, ServiceId id) {
+    Service service = state.service(id);
+    return service == null
+        ? List.of()
+        : service.canarySlots().stream()
+            .flatMap(slot -> state.tasksIn(id, new SlotKey.Numbered(slot)).stream())
+            .filter(MemberNames.READY::include)
+            .toList();
   }
 
   private static MemberNames membersOf(@Nullable Service service) {

@@ -73,7 +73,7 @@ final class NameIndex {
   }
 
   private void add(State state, Service service) {
-    for (NetworkAttachmentSpec wish : service.spec().task().networks()) {
+    for (NetworkAttachmentSpec wish : service.stable().spec().task().networks()) {
       Network network = NetworkLookup.find(state, wish.network());
       if (network != null && !network.spec().ingress()) { // that one is for routing only
         TreeSet<String> own = new TreeSet<>();

@@ -57,8 +57,15 @@ public record ServiceFrontend(
    * @param address its address, on the frontend's network if that has one
    * @param port the port that it listens on; 0 for {@link Kind#ADDRESS}
    * @param node where it runs
+   * @param weight while canaries serve, its share of the connections compared to the others; else 0
    */
-  public record Backend(TaskId task, Ip address, int port, NodeId node) {}
+  public record Backend(TaskId task, Ip address, int port, NodeId node, int weight) {
+
+    /** One that takes turns with the others. */
+    public Backend(TaskId task, Ip address, int port, NodeId node) {
+      this(task, address, port, node, 0);
+    }
+  }
 
   /** A name that is unique among all frontends of a swarm and stays the same as tasks change. */
   public String id() {

@@ -11,7 +11,9 @@ import io.swarm4j.model.PortSpec.PublishMode;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.TrafficShares;
 import io.swarm4j.network.endpoint.ServiceFrontend.Backend;
 import io.swarm4j.network.endpoint.ServiceFrontend.Kind;
 import io.swarm4j.network.ports.PortKey;
@@ -23,19 +25,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Computes all frontends of one service from the service and its tasks. */
 final class ServiceFrontends {
   private final Service service;
   private final @Nullable NetworkId ingress;
+
+  /** Version of the spec that the published ports are from. */
+  private final long allocatedFor;
+
   private final List<Task> serving;
   private final List<ServiceFrontend> found = new ArrayList<>();
 
   private ServiceFrontends(Service service, Collection<Task> tasks, @Nullable NetworkId ingress) {
     this.service = service;
     this.ingress = ingress;
-    this.serving = tasks.stream().filter(ServiceFrontends::serves).toList();
+    this.allocatedFor = service.stable().specVersion();
+    this.serving =
+        tasks.stream().filter(task -> serves(task) && !service.withholdsTraffic(task)).toList();
   }
 
   static List<ServiceFrontend> of(
@@ -85,7 +94,28 @@ final class ServiceFrontends {
         port.protocol(),
         port.published(),
         port.bind(),
-        backends);
+        weighted(backends));
+  }
+
+  /** The backends that get connections, with their weights if canaries are among them. */
+  private List<Backend> weighted(List<Backend> backends) {
+    if (service.canarySlots().isEmpty()) {
+      return backends;
+    }
+    Set<TaskId> ids = backends.stream().map(Backend::task).collect(Collectors.toSet());
+    List<Task> tasks = serving.stream().filter(task -> ids.contains(task.id())).toList();
+    if (tasks.stream().noneMatch(service::isCanary)) {
+      return backends;
+    }
+    Map<TaskId, Integer> weights = TrafficShares.weights(service, tasks);
+    List<Backend> weighted = new ArrayList<>();
+    for (Backend one : backends) {
+      Integer weight = weights.get(one.task());
+      if (weight != null) {
+        weighted.add(new Backend(one.task(), one.address(), one.port(), one.node(), weight));
+      }
+    }
+    return weighted;
   }
 
   /**
@@ -93,7 +123,7 @@ final class ServiceFrontends {
    * update that is what the task's own version of the spec says.
    */
   private int target(Task task, PortSpec port) {
-    if (task.specVersion() == service.specVersion()) {
+    if (task.specVersion() == allocatedFor) {
       return port.target();
     }
     ServiceSpec own = service.specAt(task.specVersion());
@@ -146,7 +176,7 @@ final class ServiceFrontends {
         port.protocol(),
         port.port(),
         List.of(),
-        backends);
+        weighted(backends));
   }
 
   /** The ports that a task is known to listen on. */

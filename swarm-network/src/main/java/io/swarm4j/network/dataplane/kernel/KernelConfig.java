@@ -259,12 +259,20 @@ public record KernelConfig(
    * @param protocol its protocol
    * @param port its number
    * @param targets who serves it; may be empty, and connections are then refused
+   * @param weights the share of each target; empty if they take turns
    */
   public record PublishedPort(
-      @Nullable Ip bind, Protocol protocol, int port, List<Target> targets) {
+      @Nullable Ip bind, Protocol protocol, int port, List<Target> targets, List<Integer> weights) {
+
+    /** One whose targets take turns. */
+    public PublishedPort(@Nullable Ip bind, Protocol protocol, int port, List<Target> targets) {
+      this(bind, protocol, port, targets, List.of());
+    }
+
     /** Copies the list. */
     public PublishedPort {
       targets = List.copyOf(targets);
+      weights = List.copyOf(weights);
     }
 
     /** Where it is open, regardless of its backends. */
@@ -322,11 +330,19 @@ public record KernelConfig(
    *
    * @param address the virtual address
    * @param endpoints addresses of the tasks behind it; may be empty
+   * @param weights the share of each endpoint; empty if they take turns
    */
-  public record VirtualService(Ip address, List<Ip> endpoints) {
+  public record VirtualService(Ip address, List<Ip> endpoints, List<Integer> weights) {
+
+    /** One whose endpoints take turns. */
+    public VirtualService(Ip address, List<Ip> endpoints) {
+      this(address, endpoints, List.of());
+    }
+
     /** Copies the list. */
     public VirtualService {
       endpoints = List.copyOf(endpoints);
+      weights = List.copyOf(weights);
     }
   }
 }

@@ -160,6 +160,12 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           + Steering.NOT_FOREIGN
           + " fib saddr type != local masquerade";
 
+  /**
+   * Marks the maps of entries with weights, as in {@code vip100random}. Their slot is drawn: the
+   * turns of a map are shared by all its entries, so that one of them may never get some slots.
+   */
+  private static final String RANDOM = "random";
+
   /** Virtual addresses without a backend. */
   private static final String UNSERVED = "unserved";
 
@@ -215,9 +221,9 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       }
       String key = key(port);
       if (port.bind() == null) {
-        found.add(Kind.PORT, port.protocol(), key, targets);
+        found.add(Kind.PORT, port.protocol(), key, targets, port.weights());
       } else {
-        found.add(Kind.BOUND, port.protocol(), port.bind() + " . " + key, targets);
+        found.add(Kind.BOUND, port.protocol(), port.bind() + " . " + key, targets, port.weights());
       }
     }
     config.tasksHere().forEach(ip -> found.put(HERE, ip.toString(), ""));
@@ -251,7 +257,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       if (endpoints.isEmpty()) {
         found.put(UNSERVED, service.address().toString(), "");
       }
-      found.add(Kind.VIP, null, service.address().toString(), endpoints);
+      found.add(Kind.VIP, null, service.address().toString(), endpoints, service.weights());
     }
     return found.table();
   }
@@ -324,18 +330,26 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       put(WITHIN, "\"" + overlay.bridge() + "\" . \"" + overlay.bridge() + "\"", "");
     }
 
-    void add(Kind kind, @Nullable Protocol protocol, String key, List<String> endpoints) {
+    void add(
+        Kind kind,
+        @Nullable Protocol protocol,
+        String key,
+        List<String> endpoints,
+        List<Integer> weights) {
       if (endpoints.isEmpty()) {
         return;
       }
-      int slots = Slots.of(endpoints.size());
+      List<Integer> owners = Slots.weighted(weights);
+      int slots = owners.isEmpty() ? Slots.of(endpoints.size()) : owners.size();
       String map =
           kind.map
               + slots
+              + (owners.isEmpty() ? "" : RANDOM)
               + (protocol == null ? "" : "_" + protocol.name().toLowerCase(Locale.ROOT));
       put(kind.map, key, "goto " + map);
       for (int slot = 0; slot < slots; slot++) {
-        put(map, key + " . " + priority(slot), endpoints.get(slot % endpoints.size()));
+        int owner = owners.isEmpty() ? slot % endpoints.size() : owners.get(slot);
+        put(map, key + " . " + priority(slot), endpoints.get(owner));
       }
     }
   }
@@ -420,7 +434,11 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
-        String nextSlot = "meta priority set numgen inc mod " + rest[0] + " offset 1 ";
+        String choice =
+            rest[0].endsWith(RANDOM)
+                ? "random mod " + rest[0].replace(RANDOM, "")
+                : "inc mod " + rest[0];
+        String nextSlot = "meta priority set numgen " + choice + " offset 1 ";
         String steer = kind == Kind.VIP ? "" : Steering.MARK + " ";
         String lookup = " " + kind.key(family) + " . meta priority map @" + map;
         String type = kind.keyType(family) + " . classid : " + kind.endpointType(family);

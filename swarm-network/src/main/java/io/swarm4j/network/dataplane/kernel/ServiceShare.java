@@ -86,13 +86,13 @@ record ServiceShare(
       Map<String, List<Ip>> interfaces,
       List<PublishedPort> published,
       List<MissingInterface> missing) {
+    List<Backend> backends =
+        place.backends().stream().filter(backend -> backend.address().isV4()).toList();
     List<Target> targets =
-        place.backends().stream()
-            .filter(backend -> backend.address().isV4())
-            .map(backend -> new Target(entrance.apply(backend), backend.port()))
-            .toList();
+        backends.stream().map(backend -> new Target(entrance.apply(backend), backend.port())).toList();
+    List<Integer> weights = weights(backends);
     if (place.bind().isEmpty()) {
-      published.add(new PublishedPort(null, place.protocol(), place.port(), targets));
+      published.add(new PublishedPort(null, place.protocol(), place.port(), targets, weights));
     }
     for (String bind : place.bind()) {
       List<Ip> found = BindAddresses.of(bind, name -> interfaces.getOrDefault(name, List.of()));
@@ -101,9 +101,13 @@ record ServiceShare(
       }
       found.stream()
           .filter(Ip::isV4)
-          .map(ip -> new PublishedPort(ip, place.protocol(), place.port(), targets))
+          .map(ip -> new PublishedPort(ip, place.protocol(), place.port(), targets, weights))
           .forEach(published::add);
     }
+  }
+
+  private static List<Integer> weights(List<Backend> backends) {
+    return backends.stream().map(Backend::weight).filter(weight -> weight > 0).toList();
   }
 
   private static void addVirtual(
@@ -120,7 +124,9 @@ record ServiceShare(
           .computeIfAbsent(routed ? ROUTED : network, id -> new ArrayList<>())
           .add(
               new VirtualService(
-                  address, place.backends().stream().map(Backend::address).toList()));
+                  address,
+                  place.backends().stream().map(Backend::address).toList(),
+                  weights(place.backends())));
     }
   }
 }

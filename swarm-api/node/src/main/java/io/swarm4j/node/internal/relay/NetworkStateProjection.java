@@ -4,6 +4,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Endpoint;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
@@ -23,6 +24,7 @@ import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.NetworkLookup;
 import java.time.Instant;
 import java.util.IdentityHashMap;
@@ -113,7 +115,24 @@ public final class NetworkStateProjection {
         null,
         null,
         service.removed(),
-        List.of());
+        List.of(),
+        0,
+        false,
+        hold(service.hold()),
+        service.canarySlots());
+  }
+
+  private static @Nullable Hold hold(@Nullable Hold hold) {
+    return hold == null
+        ? null
+        : new Hold(
+            Hold.Stage.READY,
+            Instant.EPOCH,
+            hold.stableVersion(),
+            hold.version(),
+            Map.of(),
+            List.of(),
+            false);
   }
 
   private static ServiceSpec spec(ServiceSpec spec) {
@@ -122,7 +141,12 @@ public final class NetworkStateProjection {
     labels
         .keySet()
         .removeIf(key -> !isNamedIn(hostname, key) && LABELS.stream().noneMatch(key::startsWith));
-    return ServiceSpecBuilder.builder()
+    ServiceSpecBuilder shown = ServiceSpecBuilder.builder();
+    Integer share = spec.effectiveUpdate().canaryShare();
+    if (share != null) {
+      shown.update(UpdatePolicy.DEFAULT.withCanaryShare(share));
+    }
+    return shown
         .name(spec.name())
         .labels(labels)
         .task(
