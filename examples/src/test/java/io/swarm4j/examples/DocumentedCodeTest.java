@@ -49,6 +49,7 @@ class DocumentedCodeTest {
           Map.entry(
               "docs/records.md",
               "swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java"),
+          Map.entry("docs/releases.md", TESTS + "ReleasesTest.java"),
           Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/scopes.md", TESTS + "ScopesPageTest.java"),
           Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),

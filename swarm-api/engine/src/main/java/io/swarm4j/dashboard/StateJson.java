@@ -112,10 +112,13 @@ final class StateJson {
     json.put(
         "ports",
         service.endpoint().ports().stream().map(StateJson::port).collect(Collectors.joining(", ")));
+    if (!service.canarySlots().isEmpty()) {
+      service.canarySlots().forEach(json.putArray("canaries")::add);
+    }
     json.set("policy", policy(service.spec().effectiveUpdate()));
     UpdateStatus update = service.updateStatus();
     if (update != null) {
-      json.put("update", words(update.state()))
+      json.put("update", service.hold() == null ? words(update.state()) : "held")
           .put("updateMessage", update.message())
           .put("updateStartedAt", Json.time(update.startedAt()));
       if (update.completedAt() != null) {

@@ -36,7 +36,8 @@ export function drawRollout(swarm, service) {
     (end ? ', took ' + span(end - begin) : ''));
   el('rollout-bar').max = Math.max(wanted, 1);
   el('rollout-bar').value = current;
-  const slots = moving || current < wanted ? perSlot(alive, service.version) : [];
+  const canaries = new Set((service.canaries || []).map(String));
+  const slots = moving || service.update === 'held' || current < wanted ? perSlot(alive, service.version) : [];
   const named = slots.map(task => ({ task, name: slotName(task, service, swarm) })).sort(byName);
   sync(el('rollout-slots'), named.slice(0, MOST_SLOTS), slot => slot.task.name,
     () => { const item = make('li'); item.append(make('a')); return item; },
@@ -48,6 +49,6 @@ export function drawRollout(swarm, service) {
       setData(item, 'version', isNew ? 'new' : 'old');
       setData(item, 'tone', tone(task));
       setText(link, SYMBOL[tone(task)] + ' ' + name +
-        (isNew ? ' new' : ' old'));
+        (canaries.has(name) ? ' canary' : isNew ? ' new' : ' old'));
     });
 }

@@ -37,6 +37,7 @@ function trouble(tasks, alive) {
 }
 
 export function updateText(service) {
+  if (service.update === 'held') return service.updateMessage;
   return service.update
     ? service.update + (service.updateMessage ? ' — ' + service.updateMessage : '') : '';
 }

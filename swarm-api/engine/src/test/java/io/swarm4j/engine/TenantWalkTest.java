@@ -121,6 +121,8 @@ class TenantWalkTest {
       OPERATOR   POST /swarm/unlock
       READ       GET /swarm4j/explain
       READ       GET /swarm4j/explain/{name}
+      DEPLOY     POST /swarm4j/services/{name}/promote
+      DEPLOY     POST /swarm4j/services/{name}/abort
       OPERATOR   GET /swarm4j/doctor
       OPERATOR   POST /swarm4j/doctor
       OPERATOR   POST /swarm4j/backup

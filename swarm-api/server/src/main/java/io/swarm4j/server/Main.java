@@ -54,6 +54,8 @@ public final class Main implements Runnable {
     commands.put("up", () -> new CommandLine(new UpCommand()));
     commands.put("doctor", () -> new CommandLine(new DoctorCommand()));
     commands.put("explain", () -> new CommandLine(new ExplainCommand()));
+    commands.put("promote", ReleaseCommand::promote);
+    commands.put("abort", ReleaseCommand::abort);
     commands.put("scope", () -> new CommandLine(new ScopeCommand()));
     commands.put("certificate", () -> new CommandLine(new CertificateCommand()));
     commands.put("backup", () -> new CommandLine(new BackupCommand()));

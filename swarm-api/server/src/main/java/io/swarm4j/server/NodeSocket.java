@@ -108,7 +108,8 @@ final class NodeSocket {
     int end = answer.indexOf("\r\n\r\n");
     String text = end < 0 ? "" : answer.substring(end + 4).strip();
     if (!answer.startsWith("HTTP/1.1 200")) {
-      throw new SwarmException("the node refuses: " + Json.errorText(text));
+      String why = Json.errorText(text).replaceFirst("^rpc error: code = \\w+ desc = ", "");
+      throw new SwarmException("the node refuses: " + why);
     }
     return Printable.lines(text);
   }

@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.IdleDataPlane;
+import io.swarm4j.Services;
 import io.swarm4j.Swarm;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.EngineApi;
@@ -11,6 +12,7 @@ import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -84,6 +86,34 @@ class OperatorCommandsTest {
     assertThat(Files.exists(file)).isTrue();
     try (SwarmNode restored = node("m2").restore(file, saved.substring(2))) {
       assertThat(restored.swarm().services().get("web").name()).isEqualTo("web");
+    }
+  }
+
+  @Test
+  void aHeldReleaseIsAbortedAndPromoted() {
+    String socket = folder.resolve("engine.sock").toString();
+    try (SwarmNode node = node("m1").start();
+        EngineApi api = EngineApi.of(NodeSeat.of(node)).unixSocket(Path.of(socket)).start()) {
+      assertThat(api.hosts()).hasSize(1);
+      node.init();
+      Services services = node.swarm().services();
+      ServiceSpec web =
+          ServiceSpec.of("web", "app").withUpdate(UpdatePolicy.DEFAULT.withApproval(true));
+      services.create(web);
+      assertThat(run("promote", "--engine", socket, "web"))
+          .isEqualTo(
+              "1 the node refuses: service web holds no release to promote: update the service first");
+
+      services.apply(web.withEnv("VERSION", "2"));
+      assertThat(run("explain", "--engine", socket, "web")).contains("swarm4j promote web");
+      assertThat(run("abort", "--engine", socket, "web"))
+          .isEqualTo("0 the release of web is aborted");
+      assertThat(services.get("web").spec()).isEqualTo(web);
+
+      services.apply(web.withEnv("VERSION", "3"));
+      assertThat(run("promote", "--engine", socket, "web"))
+          .isEqualTo("0 the release of web is promoted");
+      assertThat(services.get("web").hold()).isNull();
     }
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.ServiceSpecBuilder;
 import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.store.State;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public final class ServiceSpecJson {
         present == null ? ServiceSpecBuilder.builder() : ServiceSpecBuilder.builder(present);
     String name = fields.text("Name", "");
     Map<String, String> labels = fields.map("Labels");
-    spec.name(name).labels(PlacementLabels.others(labels));
+    spec.name(name).labels(ReleaseLabels.others(PlacementLabels.others(labels)));
     References references = new References(state, present);
     spec.task(
         fields.object(
@@ -55,6 +56,7 @@ public final class ServiceSpecJson {
         fields.object(
             "UpdateConfig",
             update -> PolicyJson.update(update, present == null ? null : present.update())));
+    spec.update(ReleaseLabels.read(spec.update(), labels));
     spec.rollback(
         fields.object(
             "RollbackConfig",
@@ -121,6 +123,7 @@ public final class ServiceSpecJson {
     ObjectNode node = Json.object().put("Name", spec.name());
     Map<String, String> labels = new TreeMap<>(spec.labels());
     labels.putAll(PlacementLabels.write(spec.task().placement()));
+    labels.putAll(ReleaseLabels.write(spec.effectiveUpdate()));
     node.set("Labels", Json.map(labels));
     ObjectNode task = TaskSpecJson.write(spec.task(), defaults, state).put("Runtime", "container");
     node.set("TaskTemplate", task);

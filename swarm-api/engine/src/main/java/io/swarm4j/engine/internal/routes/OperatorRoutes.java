@@ -1,6 +1,7 @@
 package io.swarm4j.engine.internal.routes;
 
 import static io.swarm4j.engine.internal.Answers.text;
+import static io.swarm4j.engine.internal.Permission.DEPLOY;
 import static io.swarm4j.engine.internal.Permission.OPERATOR;
 import static io.swarm4j.engine.internal.Permission.READ;
 
@@ -12,6 +13,7 @@ import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.internal.Printable;
@@ -42,6 +44,8 @@ public final class OperatorRoutes {
             "/swarm4j/explain/{name}",
             READ,
             call -> text(Accounts.of(access, call.variable("name"))))
+        .later("POST", "/swarm4j/services/{name}/promote", DEPLOY, this::promote)
+        .later("POST", "/swarm4j/services/{name}/abort", DEPLOY, this::abort)
         .post("/swarm4j/backup", OPERATOR, this::backup)
         .post("/swarm4j/finish-upgrade", OPERATOR, this::finishUpgrade);
   }
@@ -97,6 +101,31 @@ public final class OperatorRoutes {
 
   private static String verdict(List<String> found) {
     return found.isEmpty() ? "ok" : String.join("\n", found.stream().map(Printable::line).toList());
+  }
+
+  private CompletionStage<Response> promote(Call call) {
+    return access
+        .swarm()
+        .services()
+        .promoteAsync(call.variable("name"))
+        .thenApply(
+            service -> {
+              Hold hold = service.hold();
+              boolean early = hold != null && hold.stage() != Hold.Stage.READY;
+              return text(
+                  "the release of "
+                      + service.name()
+                      + " is promoted"
+                      + (early ? " as soon as its jobs and canaries are ready" : ""));
+            });
+  }
+
+  private CompletionStage<Response> abort(Call call) {
+    return access
+        .swarm()
+        .services()
+        .abortAsync(call.variable("name"))
+        .thenApply(service -> text("the release of " + service.name() + " is aborted"));
   }
 
   private Response backup(Call call) {

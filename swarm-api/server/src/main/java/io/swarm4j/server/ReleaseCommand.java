@@ -1,0 +1,52 @@
+package io.swarm4j.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLEncoder;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Decides on the release that a service holds. */
+@Command(mixinStandardHelpOptions = true, versionProvider = Version.class)
+final class ReleaseCommand implements Callable<Integer> {
+  private final String verb;
+
+  @Mixin private NodeSocket node = new NodeSocket();
+
+  @Parameters(paramLabel = "SERVICE", description = "Name or ID of the service.")
+  private String service = "";
+
+  @Spec
+  @SuppressWarnings("NullAway.Init") // picocli sets it
+  private CommandSpec spec;
+
+  private ReleaseCommand(String verb) {
+    this.verb = verb;
+  }
+
+  static CommandLine promote() {
+    return line("promote", "Lets the release that a service holds replace the old one.");
+  }
+
+  static CommandLine abort() {
+    return line("abort", "Gives up the release that a service holds; the old one keeps running.");
+  }
+
+  private static CommandLine line(String verb, String description) {
+    CommandLine line = new CommandLine(new ReleaseCommand(verb)).setCommandName(verb);
+    line.getCommandSpec().usageMessage().description(description);
+    return line;
+  }
+
+  @Override
+  public Integer call() {
+    String name = URLEncoder.encode(service, UTF_8).replace("+", "%20");
+    spec.commandLine().getOut().println(node.ask("POST", "services/" + name + "/" + verb));
+    return 0;
+  }
+}
