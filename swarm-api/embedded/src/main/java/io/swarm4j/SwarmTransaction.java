@@ -63,6 +63,12 @@ public interface SwarmTransaction {
   /** Removes the service of a name, if there is one. */
   void removeService(String name);
 
+  /** Promotes the release that the service of a name holds, as {@link Services#promote} does. */
+  void promote(String service);
+
+  /** Aborts the release that the service of a name holds, as {@link Services#abort} does. */
+  void abort(String service);
+
   /**
    * Starts a run of a job, as {@link Jobs#run} does.
    *

@@ -120,7 +120,8 @@ public final class ServiceWrites {
    * @throws ConflictException if no release is held, or it has failed
    */
   public static Service promote(Transaction tx, Service service) {
-    return tx.put(Holds.promoted(service));
+    Service promoted = Holds.promoted(service);
+    return promoted.equals(service) ? service : tx.put(promoted);
   }
 
   /**

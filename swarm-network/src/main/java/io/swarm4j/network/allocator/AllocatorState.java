@@ -224,7 +224,8 @@ final class AllocatorState {
           .filter(service -> !service.isRemoved())
           .filter(
               service ->
-                  !service.scope().isEmpty() || NetworkLookup.publishesIngress(service.stable().spec()))
+                  !service.scope().isEmpty()
+                      || NetworkLookup.publishesIngress(service.stable().spec()))
           .forEach(service -> dirtyServices.add(service.id()));
     }
     waiters.freed(after.id());

@@ -17,6 +17,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -178,6 +179,24 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
             tx.put(present.withRemoved(tx.now()));
           }
         });
+  }
+
+  @Override
+  public void promote(String service) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "promote",
+        (tx, ids, pins) -> ServiceWrites.promote(tx, named(tx, service)));
+  }
+
+  @Override
+  public void abort(String service) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "abort",
+        (tx, ids, pins) -> ServiceWrites.abort(tx, named(tx, service)));
   }
 
   @Override

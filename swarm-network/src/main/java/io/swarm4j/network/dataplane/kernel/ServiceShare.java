@@ -89,7 +89,9 @@ record ServiceShare(
     List<Backend> backends =
         place.backends().stream().filter(backend -> backend.address().isV4()).toList();
     List<Target> targets =
-        backends.stream().map(backend -> new Target(entrance.apply(backend), backend.port())).toList();
+        backends.stream()
+            .map(backend -> new Target(entrance.apply(backend), backend.port()))
+            .toList();
     List<Integer> weights = weights(backends);
     if (place.bind().isEmpty()) {
       published.add(new PublishedPort(null, place.protocol(), place.port(), targets, weights));
