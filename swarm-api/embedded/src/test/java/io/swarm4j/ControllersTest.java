@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -153,6 +155,53 @@ class ControllersTest {
       assertThat(count).as("calls, the second by the next leader").hasValue(2);
       assertThat(notes.list()).isEmpty();
     }
+  }
+
+  @Test
+  void aLeaderThatIsCutOffAndDoesNotKnowItWritesNothing() {
+    String old = sim.cluster().leaderName();
+    swarm.control(
+        apps,
+        (name, tx) -> {
+          if (calls.isEmpty()) {
+            calls.add(name);
+            sim.faults().now(InjectedFault.isolation(old));
+            assertThat(
+                    sim.cluster()
+                        .await(() -> isLeading(other -> !other.equals(old)), Duration.ofMinutes(1)))
+                .isTrue();
+            tx.put(notes, "late", "1");
+          }
+        });
+    swarm.transactAsync("r1", tx -> tx.put(apps, "shop", "1"));
+
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(calls).containsExactly("shop");
+    assertThat(notes.list()).isEmpty();
+  }
+
+  private boolean isLeading(Predicate<String> manager) {
+    String leader = sim.cluster().leaderName();
+    return leader != null && manager.test(leader);
+  }
+
+  @Test
+  void thousandsOfCallsCanWaitForTheSwarmUnderVirtualTime() {
+    for (String batch : List.of("a", "b", "c")) {
+      swarm.transact(
+          batch, tx -> IntStream.range(0, 1_000).forEach(i -> tx.put(apps, batch + i, "1")));
+    }
+    swarm.control(
+        apps,
+        (name, tx) -> {
+          assertThat(swarm.await(view -> false, Duration.ofMillis(1))).isFalse();
+          calls.add(name);
+        });
+
+    sim.pass(Duration.ofSeconds(25));
+
+    assertThat(calls).hasSize(3_000);
   }
 
   @Test

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,30 @@ class RecordsTest {
     apps.put("blog", "5");
 
     assertThat(seen).containsExactly("shop=1", "wiki=2", "shop=gone");
+  }
+
+  @Test
+  void aWatchThatFellBehindGetsTheDifference() {
+    apps.put("same", "1");
+    apps.put("wiki", "1");
+    List<String> seen = new ArrayList<>();
+    Records<String> large = swarm.records("large", TEXT);
+    String value = "x".repeat(65_536);
+    apps.watch(
+        (name, now) -> {
+          seen.add(name + "=" + now.orElse("gone"));
+          if (name.equals("slow")) {
+            apps.put("shop", "missed");
+            apps.remove("wiki");
+            IntStream.range(0, 1_100).forEach(i -> large.put("filler", value));
+            apps.put("shop", "2");
+          }
+        });
+
+    apps.put("slow", "1");
+    sim.pass(Duration.ofSeconds(1));
+
+    assertThat(seen).containsExactly("same=1", "wiki=1", "slow=1", "shop=2", "wiki=gone");
   }
 
   @Test

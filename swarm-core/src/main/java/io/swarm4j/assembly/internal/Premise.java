@@ -52,6 +52,12 @@ public record Premise(Key key, long version) {
       };
     }
 
+    /** Part of the fingerprints of requests, so it must not change. */
+    @Override
+    public String toString() {
+      return type + "/" + scope + "/" + kind + "/" + name;
+    }
+
     /** The premise that it stays as it is in {@code state}. */
     public Premise asIn(State state) {
       if (type != Type.LIST) {

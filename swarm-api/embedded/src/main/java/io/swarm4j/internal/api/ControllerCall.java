@@ -6,6 +6,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 /** One call of a controller for one record, and the commit of what it writes. Thread-safe. */
 final class ControllerCall {
   private static final ThreadLocal<@Nullable ControllerCall> CURRENT = new ThreadLocal<>();
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** Under virtual time, calls that wait for the swarm share one stack. */
+  private static final int MOST_NESTED = 32;
 
   private final Host user;
   private final String kind;
@@ -31,6 +36,7 @@ final class ControllerCall {
   private volatile boolean begun;
   private @Nullable Thread thread;
   private boolean cancelled;
+  private int depth;
 
   ControllerCall(Host user, String kind, String name, long seed) {
     this.user = user;
@@ -65,23 +71,30 @@ final class ControllerCall {
    */
   CompletionStage<@Nullable Duration> start(Controller controller, BooleanSupplier fence) {
     Executor executor = virtual == null ? user.watches().callbacks() : virtual;
-    executor.execute(
-        () -> {
-          try {
-            Draft draft = reconcile(controller);
-            if (draft != null && draft.hasWrites()) {
-              commit(draft, fence);
-            } else {
-              result.complete(draft == null ? null : draft.again());
-            }
-          } catch (Throwable failure) {
-            result.completeExceptionally(failure);
-            if (virtual != null && failure instanceof AssertionError broken) {
-              throw broken; // a failed assertion or invariant ends the test
-            }
-          }
-        });
+    executor.execute(() -> run(controller, fence));
     return result;
+  }
+
+  private void run(Controller controller, BooleanSupplier fence) {
+    ControllerCall outer = CURRENT.get();
+    depth = outer == null ? 0 : outer.depth + 1;
+    if (virtual != null && depth > MOST_NESTED) {
+      virtual.schedule(PAUSE, () -> run(controller, fence));
+      return;
+    }
+    try {
+      Draft draft = reconcile(controller);
+      if (draft != null && draft.hasWrites()) {
+        commit(draft, fence);
+      } else {
+        result.complete(draft == null ? null : draft.again());
+      }
+    } catch (Throwable failure) {
+      result.completeExceptionally(failure);
+      if (virtual != null && failure instanceof AssertionError broken) {
+        throw broken; // a failed assertion or invariant ends the test
+      }
+    }
   }
 
   private @Nullable Draft reconcile(Controller controller) throws Exception {
@@ -104,13 +117,21 @@ final class ControllerCall {
 
   private void commit(Draft draft, BooleanSupplier fence) {
     draft
-        .<Boolean>submit(pins -> tx -> fence.getAsBoolean() && draft.applyTo(tx, pins) != null)
+        .<Optional<Duration>>submit(
+            pins ->
+                tx -> {
+                  if (!fence.getAsBoolean()) {
+                    return Optional.of(PAUSE); // until this term is seen to be over
+                  }
+                  boolean done = draft.applyTo(tx, pins) != null;
+                  return Optional.ofNullable(done ? draft.again() : Duration.ZERO);
+                })
         .whenComplete(
-            (done, failure) -> {
+            (again, failure) -> {
               if (failure != null) {
                 result.completeExceptionally(failure);
               } else {
-                result.complete(done ? draft.again() : Duration.ZERO);
+                result.complete(again.orElse(null));
               }
             });
   }

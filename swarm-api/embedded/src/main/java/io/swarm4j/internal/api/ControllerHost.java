@@ -6,7 +6,9 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -21,6 +23,7 @@ public final class ControllerHost implements Controller.Registration {
   private final RecordsApi<?> records;
   private final Controller controller;
   private final Host host;
+  private final long since;
   private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
   private volatile @Nullable ControllerTerm term;
 
@@ -28,6 +31,7 @@ public final class ControllerHost implements Controller.Registration {
     this.host = host;
     this.records = records;
     this.controller = controller;
+    this.since = records.host().isTenant() ? host.known().revision() : 0;
   }
 
   public static Controller.Registration start(
@@ -48,6 +52,12 @@ public final class ControllerHost implements Controller.Registration {
     host.watches().loop().schedule(LOOK, this::look);
     StateAccess state = host.whole().state();
     try {
+      ScopeId scope = records.host().scopeId();
+      View view = state.known();
+      if (scope != null && view.revision() > since && view.scope(scope) == null) {
+        close(); // its scope is gone for good
+        return;
+      }
       Manager leader = state.isLeading() && state.isLed() ? state.manager() : null;
       ControllerTerm present = term;
       if (present != null && !present.isOf(leader)) {
@@ -56,7 +66,7 @@ public final class ControllerHost implements Controller.Registration {
       if (term == null && leader != null) {
         term = ControllerTerm.begin(host, records, controller, leader);
       }
-    } catch (SwarmException noManagerOrScope) {
+    } catch (SwarmException noManager) {
       endTerm();
     }
   }

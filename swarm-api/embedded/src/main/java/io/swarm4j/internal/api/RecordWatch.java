@@ -1,7 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -72,10 +71,11 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
 
   @Override
   public void lost(long revision) {
-    try {
-      resume(records.host().known());
-    } catch (NotFoundException scopeRemoved) {
-      new TreeSet<>(reported.keySet()).forEach(name -> report(name, null));
+    View view = records.host().known();
+    if (view.revision() == 0) {
+      follow(0); // this member has no manager now, which does not mean that the records are gone
+    } else {
+      resume(view);
     }
   }
 

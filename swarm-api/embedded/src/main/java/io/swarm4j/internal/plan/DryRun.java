@@ -11,6 +11,7 @@ import io.swarm4j.ServicePlan.Kind;
 import io.swarm4j.ServicePlan.Step;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.api.Receipts;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
@@ -96,6 +97,7 @@ public final class DryRun implements AutoCloseable {
     store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
+    components.removeIf(Receipts.class::isInstance); // it would read them all, and plan nothing
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);
