@@ -52,18 +52,16 @@ public record UsageApi(Host host) {
   }
 
   private CompletionStage<UsageReport> ask(Function<View, UsageRequest.Sum> query) {
-    return UpdateCall.send(
-        () ->
-            host.forUsers(
-                host.state()
-                    .caughtUp()
-                    .thenCompose(
-                        done -> {
-                          View view = host.known();
-                          UsageRequest.Sum sum = query.apply(view);
-                          requireLeaderKnows(view, "usage");
-                          return send(sum);
-                        })));
+    return host.forUsers(
+        host.state()
+            .caughtUp()
+            .thenCompose(
+                done -> {
+                  View view = host.known();
+                  UsageRequest.Sum sum = query.apply(view);
+                  requireLeaderKnows(view, "usage");
+                  return send(sum);
+                }));
   }
 
   /** An earlier release would break off all streams of this manager. */
