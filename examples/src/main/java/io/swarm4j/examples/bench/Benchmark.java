@@ -26,6 +26,7 @@ enum Benchmark {
   DNS(DnsBench::run, Program.DNSPERF),
   API(ApiBench::run),
   METRICS(MetricsBench::run),
+  SCOPES(ScopesBench::run),
   KERNEL(KernelBench::run, Program.NFT, Program.WRK, Program.IPERF, Program.NGINX),
   UPDATE(UpdateBench::run),
   MOVE(MoveBench::run),
