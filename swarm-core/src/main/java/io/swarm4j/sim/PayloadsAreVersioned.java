@@ -42,7 +42,7 @@ final class PayloadsAreVersioned implements Invariant {
       } else if (change.latest() instanceof VersionedPayload payload) {
         deleted |= change.after() == null;
         if (change.before() == null) {
-          mustBeFollowed(commit, payload.which(), breach);
+          mustBeFollowed(commit, change.latest().scope(), payload.which(), breach);
         }
         if (change.before() instanceof VersionedPayload before
             && !(before.data().equals(payload.data()) && before.which().equals(payload.which()))) {
@@ -56,8 +56,8 @@ final class PayloadsAreVersioned implements Invariant {
   }
 
   /** Services that restart their tasks for a new version do so in the same step. */
-  private static void mustBeFollowed(Commit commit, PayloadVersion news, Consumer<String> breach) {
-    for (Service service : commit.after().services()) {
+  private static void mustBeFollowed(Commit commit, String scope, PayloadVersion news, Consumer<String> breach) {
+    for (Service service : commit.after().in(scope).services()) {
       Service before = commit.before().service(service.id());
       boolean restarts =
           !service.spec().mode().isJob()
@@ -94,7 +94,7 @@ final class PayloadsAreVersioned implements Invariant {
 
   private static void checkService(State state, Service service, Consumer<String> breach) {
     Predicate<PayloadReference> gone =
-        reference -> VersionedNames.payload(state, reference) == null;
+        reference -> VersionedNames.payload(state.in(service.scope()), reference) == null;
     if (ServiceWrites.refersTo(service, gone)) {
       breach.accept("service " + service.name() + " refers to what is gone, or may go back to it");
     }
@@ -107,7 +107,7 @@ final class PayloadsAreVersioned implements Invariant {
     }
     List<PayloadReference> wanted = state.specOf(task).task().container().payloads();
     for (PayloadVersion version : inPlace) {
-      if (wanted.stream().noneMatch(reference -> mayMean(state, reference, version))) {
+      if (wanted.stream().noneMatch(reference -> mayMean(state.in(task.scope()), reference, version))) {
         breach.accept("task " + task.id() + " has " + version + ", which it does not ask for");
       }
     }

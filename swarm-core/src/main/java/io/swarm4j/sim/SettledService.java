@@ -132,7 +132,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return task.state() == TaskState.READY
         && !Takeovers.predecessors(state, task).isEmpty()
         && state.specOf(task).task().dependsOn().stream()
-            .anyMatch(other -> !isThere(state.serviceNamed(other.service()), other.condition()));
+            .anyMatch(other -> !isThere(state.in(service.scope()).serviceNamed(other.service()), other.condition()));
   }
 
   private boolean isOld(Task task) {
@@ -193,7 +193,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   private void lookAtPayloads(Task task) {
     ContainerStatus container = task.status().container();
     for (PayloadReference reference : state.specOf(task).task().container().payloads()) {
-      VersionedPayload latest = VersionedNames.payload(state, reference);
+      VersionedPayload latest = VersionedNames.payload(state.in(service.scope()), reference);
       if (latest != null
           && (reference.onChange() != ChangePolicy.NONE
               || task.meta().createdAt().isAfter(latest.meta().createdAt()))
@@ -266,7 +266,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       return !vacancies().existFor(task);
     }
     if (reason instanceof Reason.Waiting waiting) {
-      return !isThere(state.serviceNamed(waiting.service()), waiting.condition());
+      return !isThere(state.in(service.scope()).serviceNamed(waiting.service()), waiting.condition());
     }
     return reason instanceof Reason.Allocation
         || reason instanceof Reason.Quota

@@ -33,7 +33,7 @@ final class SlotsReturnToTheirData implements Invariant {
   /** Where a slot last ran alone, and all nodes to which it has been sent since. */
   private final Map<Data, Set<NodeId>> places = new HashMap<>();
 
-  private record Data(String service, SlotKey slot, String volume) {}
+  private record Data(String scope, String service, SlotKey slot, String volume) {}
 
   @Override
   public String name() {
@@ -49,7 +49,7 @@ final class SlotsReturnToTheirData implements Invariant {
     for (Change change : commit.changes()) {
       if (change.before() instanceof Volume released && change.after() == null) {
         for (Volume.Claim claim : released.claims()) {
-          places.keySet().removeIf(data -> isOf(data, claim));
+          places.keySet().removeIf(data -> data.scope().equals(released.scope()) && isOf(data, claim));
         }
       }
     }
@@ -103,7 +103,7 @@ final class SlotsReturnToTheirData implements Invariant {
   private static boolean runsAlone(State state, Task task) {
     return task.isDesiredAlive()
         && task.state() == TaskState.RUNNING
-        && state.services().stream()
+        && state.in(task.scope()).services().stream()
                 .filter(service -> service.name().equalsIgnoreCase(state.specOf(task).name()))
                 .flatMap(service -> state.tasksIn(service.id(), task.slot()).stream())
                 .filter(SlotsReturnToTheirData::isPlaced)
@@ -124,7 +124,7 @@ final class SlotsReturnToTheirData implements Invariant {
         .filter(Mount::isLocalData)
         .map(mount -> String.valueOf(mount.source()).replace("{{.Task.Slot}}", slot.toString()))
         .filter(volume -> !volume.contains("{{"))
-        .map(volume -> new Data(state.specOf(task).name(), slot, volume))
+        .map(volume -> new Data(task.scope(), state.specOf(task).name(), slot, volume))
         .toList();
   }
 

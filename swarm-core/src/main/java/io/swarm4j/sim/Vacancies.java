@@ -85,7 +85,7 @@ record Vacancies(State state, Service service) {
 
   private boolean hasNeighborsFor(ServiceSpec spec, NodeId node, Set<TaskId> gone) {
     List<Service> there =
-        state.tasksOn(node).stream()
+        state.in(service.scope()).tasksOn(node).stream()
             .filter(task -> task.isDesiredAlive() && NodeLoad.takesRoom(task))
             .filter(task -> !gone.contains(task.id()))
             .flatMap(task -> Stream.ofNullable(state.service(task.serviceId())))

@@ -53,7 +53,8 @@ record WireRules(SimulatedCluster cluster, BiConsumer<String, String> breach) {
    * message that was long on its way may bring a version that is no longer the latest.
    */
   private void mustBeWanted(
-      State state, SimulatedMachine machine, Assignment assignment, TaskFile file) {
+      State whole, SimulatedMachine machine, Assignment assignment, TaskFile file) {
+    State state = whole.in(assignment.task().scope());
     Task known = state.task(assignment.task().id());
     PayloadVersion version = file.source();
     List<PayloadReference> wanted =
