@@ -157,6 +157,10 @@ public final class Confinement {
     return scope == null ? Scope.DEFAULT : scope;
   }
 
+  boolean hidesAs(Confinement other) {
+    return Objects.equals(scope, other.scope);
+  }
+
   boolean isNone() {
     return scope == null;
   }
