@@ -250,4 +250,9 @@ public interface State {
     Service service = service(task.serviceId());
     return (service == null ? task.serviceId().toString() : service.name()) + "." + task.slot();
   }
+
+  /** The name that tells a task from those of other scopes: {@code acme/web.4}. */
+  default String qualifiedNameOf(Task task) {
+    return task.scope().isEmpty() ? nameOf(task) : task.scope() + "/" + nameOf(task);
+  }
 }

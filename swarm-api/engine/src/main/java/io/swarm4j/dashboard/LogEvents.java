@@ -26,13 +26,14 @@ final class LogEvents implements LogReceiver {
   }
 
   static Response of(Swarm swarm, Task task) {
+    Swarm own = task.scope().equals(swarm.scope()) ? swarm : swarm.scopes().open(task.scope());
     LogQuery query = LogQuery.builder().follow(true).tail(LAST_LINES).build();
     return new Response.Streamed(
         200,
         Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store"),
         sink -> {
           AutoCloseable reading =
-              swarm.tasks().logs(task.id().toString(), query, new LogEvents(sink));
+              own.tasks().logs(task.id().toString(), query, new LogEvents(sink));
           sink.whenEnded(() -> Closeables.quietly(reading));
         });
   }

@@ -100,7 +100,7 @@ final class StateJson {
     ObjectNode json =
         Json.object()
             .put("id", service.id().toString())
-            .put("name", service.name())
+            .put("name", service.qualifiedName())
             .put("mode", mode(mode))
             .put("image", image(service.spec().task().container().image()))
             .put("version", service.specVersion());
@@ -159,7 +159,7 @@ final class StateJson {
     ObjectNode json =
         step(task)
             .put("id", task.id().toString())
-            .put("name", view.nameOf(task))
+            .put("name", view.qualifiedNameOf(task))
             .put("service", task.serviceId().toString())
             .put("node", task.nodeId() == null ? "" : task.nodeId().toString())
             .put("image", image(image))

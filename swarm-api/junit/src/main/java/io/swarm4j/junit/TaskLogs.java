@@ -1,5 +1,6 @@
 package io.swarm4j.junit;
 
+import io.swarm4j.Services;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.Service;
@@ -50,12 +51,16 @@ final class TaskLogs implements AutoCloseable {
     for (Service service : view.services()) {
       if (services.add(service.id())) {
         try {
-          streams.own(swarm.services().logs(service.id().toString(), LogQuery.FOLLOW, followed));
+          streams.own(servicesOf(service).logs(service.id().toString(), LogQuery.FOLLOW, followed));
         } catch (SwarmException gone) {
           // removed already, or the swarm is closed: there is nothing to keep
         }
       }
     }
+  }
+
+  private Services servicesOf(Service service) {
+    return (service.scope().isEmpty() ? swarm : swarm.scopes().open(service.scope())).services();
   }
 
   /** The lines of each task that has written any, by name of the task, oldest task first. */
@@ -66,7 +71,7 @@ final class TaskLogs implements AutoCloseable {
       for (Service service : swarm.knownView().services()) {
         CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
         LogQuery query = LogQuery.ALL.withTail(KEPT_LINES);
-        reads.own(swarm.services().logs(service.id().toString(), query, present.until(end)));
+        reads.own(servicesOf(service).logs(service.id().toString(), query, present.until(end)));
         ends.add(end);
       }
       CompletableFuture.allOf(ends.toArray(CompletableFuture[]::new))

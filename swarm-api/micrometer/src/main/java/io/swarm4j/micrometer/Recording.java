@@ -98,7 +98,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       }
     } else {
       services
-          .computeIfAbsent(after.id(), id -> new ServiceMeters(meters, counts, id, after.name()))
+          .computeIfAbsent(after.id(), id -> new ServiceMeters(meters, counts, id, after.qualifiedName()))
           .set(after);
     }
   }

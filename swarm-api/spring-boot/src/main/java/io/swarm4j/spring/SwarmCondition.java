@@ -28,7 +28,8 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
     Map<String, Object> details = new LinkedHashMap<>();
     boolean up = true;
     try {
-      for (Service service : swarm.view().services()) {
+      // What tenants run says nothing about the health of this application.
+      for (Service service : swarm.view().in(swarm.scope()).services()) {
         if (service.isRemoved() || service.spec().mode().isJob()) {
           continue;
         }
@@ -38,7 +39,7 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
           up &= health.ready() > 0 || health.wanted() == 0;
         }
       }
-      List<PortProblem> ports = swarm.portProblems();
+      List<PortProblem> ports = swarm.portProblems().stream().filter(port -> port.scope().equals(swarm.scope())).toList();
       if (!ports.isEmpty()) {
         details.put("ports", ports.stream().map(PortProblem::toString).toList());
       }

@@ -65,6 +65,8 @@ public final class Disclosure {
           "NetworkSpec.name",
           "NetworkSpec.driver",
           "ClusterSpec.name",
+          "Meta.scope",
+          "Scope.name",
           "Volume.name",
           "Volume.hostname",
           "Quota",

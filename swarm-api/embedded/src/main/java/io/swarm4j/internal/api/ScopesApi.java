@@ -72,7 +72,8 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
 
   @Override
   public Swarm open(ScopeId id) {
-    Scope scope = host.view().scope(id);
+    Scope known = host.known().scope(id); // each call of its API checks that it is still there
+    Scope scope = known == null ? host.view().scope(id) : known;
     if (scope == null || scope.isRemoved()) {
       throw NotFoundException.of("scope", id.toString());
     }

@@ -95,8 +95,7 @@ public final class LeavingTasks {
   }
 
   private LeavingTask leaving(Task task, Stage stage, String to, String text) {
-    String scope = task.scope().isEmpty() ? "" : task.scope() + "/";
-    return new LeavingTask(task.id(), scope + view.nameOf(task), stage, to, text);
+    return new LeavingTask(task.id(), view.qualifiedNameOf(task), stage, to, text);
   }
 
   private LeavingTask leaving(Task task) {

@@ -32,7 +32,8 @@ final class LocalTasks {
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
 
   void add(String node, TaskContext context, Container container) {
-    Peer peer = new Peer(node, context.service().name(), context.name());
+    String scope = context.task().scope().isEmpty() ? "" : context.task().scope() + "/";
+    Peer peer = new Peer(node, scope + context.service().name(), scope + context.name());
     LocalTask task =
         new LocalTask(context.task().id(), peer, TaskAddresses.assigned(context), container);
     live.put(task.id(), task);

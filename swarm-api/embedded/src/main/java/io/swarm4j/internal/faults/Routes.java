@@ -43,7 +43,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
     View view = views.get();
     for (Service service : view.services()) {
       if (service.endpoint().virtualIps().stream().anyMatch(vip -> vip.address().equals(address))) {
-        Peer any = new Peer("", service.name(), "");
+        Peer any = new Peer("", service.qualifiedName(), "");
         return new Route(caller.peer(), any, Route.Kind.VIRTUAL, own, source, target);
       }
     }
@@ -84,7 +84,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
       return Peer.ofNode("");
     }
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    return new Peer(node == null ? "" : node.hostname(), service.name(), view.nameOf(task));
+    return new Peer(node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
   }
 
   /** The node through which a client from outside has come to a balancer's address. */
@@ -110,7 +110,7 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
 
   private List<Peer> backends(Peer any) {
     View view = views.get();
-    Service service = view.serviceNamed(any.service());
+    Service service = Side.services(view, any.service()).stream().findFirst().orElse(null);
     return service == null
         ? List.of()
         : view.tasksOf(service.id()).stream()

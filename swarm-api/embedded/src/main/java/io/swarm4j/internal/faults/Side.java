@@ -32,8 +32,8 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
     }
     if (!name.startsWith(NODE)) {
       String plain = name.startsWith(SERVICE) ? name.substring(SERVICE.length()) : name;
-      ServiceNames.matching(view, plain)
-          .forEach(service -> found.add(new Side(Kind.SERVICE, service.name())));
+      services(view, plain)
+          .forEach(service -> found.add(new Side(Kind.SERVICE, service.qualifiedName())));
       if (found.isEmpty()) {
         found.addAll(slots(view, plain));
       }
@@ -45,7 +45,7 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
               + "'; the nodes are "
               + view.nodes().stream().map(Node::hostname).sorted().toList()
               + ", the services "
-              + view.services().stream().map(Service::name).sorted().toList()
+              + view.services().stream().map(Service::qualifiedName).sorted().toList()
               + ", and a slot of theirs is written like web.2");
     }
     if (found.size() > 1) {
@@ -56,6 +56,13 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
               + found.stream().map(Side::qualified).sorted().toList());
     }
     return found.get(0);
+  }
+
+  /** The services that {@code web} or, in a named scope, {@code acme/web} may mean. */
+  static List<Service> services(View view, String name) {
+    int slash = name.indexOf('/');
+    return ServiceNames.matching(
+        view.in(slash < 0 ? "" : name.substring(0, slash)), name.substring(slash + 1));
   }
 
   private static List<Side> slots(View view, String name) {
@@ -69,12 +76,12 @@ record Side(Kind kind, String name) implements Predicate<Peer> {
             .orElse(given);
     return dot < 0
         ? List.of()
-        : ServiceNames.matching(view, name.substring(0, dot)).stream()
+        : services(view, name.substring(0, dot)).stream()
             .filter(
                 service ->
                     view.slotsOf(service.id()).stream()
                         .anyMatch(key -> key.toString().equals(slot)))
-            .map(service -> new Side(Kind.SLOT, service.name() + "." + slot))
+            .map(service -> new Side(Kind.SLOT, service.qualifiedName() + "." + slot))
             .toList();
   }
 
