@@ -152,7 +152,7 @@ final class OtherScopes {
           component.getAccessor().setAccessible(true);
           print(component.getAccessor().invoke(value), out);
         } catch (ReflectiveOperationException failure) {
-          throw new AssertionError(failure);
+          throw new LinkageError(failure.getMessage(), failure);
         }
       }
     } else {

@@ -151,7 +151,7 @@ class ScopeWalkTest {
     try {
       return method.invoke(owner, new WalkArguments(sim, tenant, others, "thing", 0).of(method));
     } catch (ReflectiveOperationException failure) {
-      throw new AssertionError(method.toString(), failure);
+      throw new LinkageError(method.toString(), failure);
     }
   }
 
@@ -181,7 +181,7 @@ class ScopeWalkTest {
       outcome = failure.getCause().toString();
       shown.add(outcome);
     } catch (IllegalAccessException failure) {
-      throw new AssertionError(failure);
+      throw new LinkageError(failure.getMessage(), failure);
     }
     sim.time.settle();
     boolean wrote = sim.swarm.view().revision() != before.revision();

@@ -56,7 +56,8 @@ final class PayloadsAreVersioned implements Invariant {
   }
 
   /** Services that restart their tasks for a new version do so in the same step. */
-  private static void mustBeFollowed(Commit commit, String scope, PayloadVersion news, Consumer<String> breach) {
+  private static void mustBeFollowed(
+      Commit commit, String scope, PayloadVersion news, Consumer<String> breach) {
     for (Service service : commit.after().in(scope).services()) {
       Service before = commit.before().service(service.id());
       boolean restarts =
@@ -107,7 +108,8 @@ final class PayloadsAreVersioned implements Invariant {
     }
     List<PayloadReference> wanted = state.specOf(task).task().container().payloads();
     for (PayloadVersion version : inPlace) {
-      if (wanted.stream().noneMatch(reference -> mayMean(state.in(task.scope()), reference, version))) {
+      if (wanted.stream()
+          .noneMatch(reference -> mayMean(state.in(task.scope()), reference, version))) {
         breach.accept("task " + task.id() + " has " + version + ", which it does not ask for");
       }
     }

@@ -132,7 +132,11 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return task.state() == TaskState.READY
         && !Takeovers.predecessors(state, task).isEmpty()
         && state.specOf(task).task().dependsOn().stream()
-            .anyMatch(other -> !isThere(state.in(service.scope()).serviceNamed(other.service()), other.condition()));
+            .anyMatch(
+                other ->
+                    !isThere(
+                        state.in(service.scope()).serviceNamed(other.service()),
+                        other.condition()));
   }
 
   private boolean isOld(Task task) {
@@ -266,7 +270,8 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       return !vacancies().existFor(task);
     }
     if (reason instanceof Reason.Waiting waiting) {
-      return !isThere(state.in(service.scope()).serviceNamed(waiting.service()), waiting.condition());
+      return !isThere(
+          state.in(service.scope()).serviceNamed(waiting.service()), waiting.condition());
     }
     return reason instanceof Reason.Allocation
         || reason instanceof Reason.Quota

@@ -49,7 +49,9 @@ final class SlotsReturnToTheirData implements Invariant {
     for (Change change : commit.changes()) {
       if (change.before() instanceof Volume released && change.after() == null) {
         for (Volume.Claim claim : released.claims()) {
-          places.keySet().removeIf(data -> data.scope().equals(released.scope()) && isOf(data, claim));
+          places
+              .keySet()
+              .removeIf(data -> data.scope().equals(released.scope()) && isOf(data, claim));
         }
       }
     }

@@ -137,20 +137,22 @@ public final class View implements State {
   }
 
   /**
-   * Whether both show the same scopes, and neither a service nor a network was written between this view and {@code other}; takes
-   * constant time. What is derived from them alone then still holds.
+   * Whether both show the same scopes, and neither a service nor a network was written between this
+   * view and {@code other}; takes constant time. What is derived from them alone then still holds.
    */
   public boolean sharesServicesAndNetworksWith(View other) {
-    return rule.hidesAs(other.rule) && tables.services() == other.tables.services()
+    return rule.hidesAs(other.rule)
+        && tables.services() == other.tables.services()
         && tables.networks() == other.tables.networks();
   }
 
   /**
-   * Whether both show the same scopes, and no network, secret or config was written between this view and {@code other}; takes
-   * constant time. What a spec names then still has the same id.
+   * Whether both show the same scopes, and no network, secret or config was written between this
+   * view and {@code other}; takes constant time. What a spec names then still has the same id.
    */
   public boolean sharesReferencesWith(View other) {
-    return rule.hidesAs(other.rule) && tables.networks() == other.tables.networks()
+    return rule.hidesAs(other.rule)
+        && tables.networks() == other.tables.networks()
         && tables.secrets() == other.tables.secrets()
         && tables.configs() == other.tables.configs();
   }

@@ -48,7 +48,8 @@ final class ScopesBench {
             .runtime((node, time, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
             .start();
     for (int scope = 0; scope < scopes; scope++) {
-      Swarm tenant = swarm.scopes().create("t" + scope, ScopeQuota.NONE.with(ScopeQuota.Resource.TASKS, 100));
+      Swarm tenant =
+          swarm.scopes().create("t" + scope, ScopeQuota.NONE.with(ScopeQuota.Resource.TASKS, 100));
       tenant.networks().create(NetworkSpec.overlay("net"));
       tenant.services().create(spec("web").withPort(FIRST_PORT + scope, 80));
       for (int service = 1; service < SERVICES; service++) {

@@ -98,7 +98,8 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
       }
     } else {
       services
-          .computeIfAbsent(after.id(), id -> new ServiceMeters(meters, counts, id, after.qualifiedName()))
+          .computeIfAbsent(
+              after.id(), id -> new ServiceMeters(meters, counts, id, after.qualifiedName()))
           .set(after);
     }
   }

@@ -39,7 +39,8 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
           up &= health.ready() > 0 || health.wanted() == 0;
         }
       }
-      List<PortProblem> ports = swarm.portProblems().stream().filter(port -> port.scope().equals(swarm.scope())).toList();
+      List<PortProblem> ports =
+          swarm.portProblems().stream().filter(port -> port.scope().equals(swarm.scope())).toList();
       if (!ports.isEmpty()) {
         details.put("ports", ports.stream().map(PortProblem::toString).toList());
       }

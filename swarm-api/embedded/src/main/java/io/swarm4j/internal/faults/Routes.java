@@ -84,7 +84,8 @@ record Routes(Supplier<View> views, LocalTasks tasks, Rules rules, @Nullable Por
       return Peer.ofNode("");
     }
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
-    return new Peer(node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
+    return new Peer(
+        node == null ? "" : node.hostname(), service.qualifiedName(), view.qualifiedNameOf(task));
   }
 
   /** The node through which a client from outside has come to a balancer's address. */
