@@ -149,10 +149,14 @@ final class NetworkBook {
 
   private static String refusal(State state, Network network, SubnetAllocator.Clash clash) {
     Network other = clash.network() == null ? null : state.network(clash.network());
+    boolean known =
+        network.scope().isEmpty() || (other != null && other.scope().equals(network.scope()));
     return "network '"
         + network.name()
         + "' cannot be used: "
-        + clash.text(other == null ? "" : other.name())
+        + (known
+            ? clash.text(other == null ? "" : other.name())
+            : "subnet " + clash.wanted() + " is not available")
         + "; create it anew with another subnet";
   }
 

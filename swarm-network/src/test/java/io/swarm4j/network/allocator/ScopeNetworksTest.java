@@ -97,6 +97,22 @@ class ScopeNetworksTest {
   }
 
   @Test
+  void aSubnetThatAnotherScopeHasDoesNotTellItsNetwork() {
+    begin(false);
+    NetworkSpec wanted =
+        NetworkSpec.overlay("own").withPools(List.of(NetworkSpec.IpPool.of("10.9.0.0/24")));
+    Network foreign = swarm.network("globex", wanted.withName("hidden"));
+    swarm.task(swarm.service("globex", spec("web", "hidden")), 1);
+    swarm.network("acme", wanted);
+
+    Task task = swarm.task(swarm.service("acme", spec("web", "own")), 1);
+
+    assertThat(task.status().toString())
+        .contains("subnet 10.9.0.0/24 is not available")
+        .doesNotContain("hidden", foreign.id().toString());
+  }
+
+  @Test
   void aRouterIsOnTheIngressNetwork() {
     begin(true);
     ServiceSpec router =
