@@ -210,6 +210,7 @@ class TenantWalkTest {
     ServiceSpec spec =
         ServiceSpec.of(name, "app:" + MARK)
             .withEnv("OWNER", MARK)
+            .withNetwork(name)
             .withConstraint("node.hostname==m1");
     TenantFixture.run(
         other,
