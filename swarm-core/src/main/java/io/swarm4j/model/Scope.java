@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id its identity
  * @param meta version and times
- * @param name 1 to 32 lower-case letters, digits or {@code -}
+ * @param name 1 to 32 lower-case letters, digits or {@code -}, not in the form of an id
  * @param quota what it may have at most
  * @param generation revision on which it was created; its history begins there
  * @param removed when it was removed; it keeps its name until everything that it had is gone
@@ -33,6 +33,9 @@ public record Scope(
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
 
+  /** Callers name their scope by either, so a name must never pass for the id of another. */
+  private static final Pattern LIKE_AN_ID = Pattern.compile("[a-z0-9]{25}");
+
   public Scope {
     meta = Copies.or(meta, Meta.NEW);
     quota = Copies.or(quota, ScopeQuota.NONE);
@@ -43,6 +46,11 @@ public record Scope(
             "name",
             name,
             "1 to 32 lower-case letters, digits or '-', starting and ending with a letter or digit")
+        .that(
+            name == null || !LIKE_AN_ID.matcher(name).matches(),
+            "name",
+            name,
+            "another length, or a '-': 25 letters and digits could be taken for the id of a scope")
         .orThrow();
   }
 

@@ -163,7 +163,7 @@ class CallersTest {
     assertThat(fixture.get(ann, "/services").status()).isEqualTo(401);
     fixture.acme.secrets().create(SecretSpec.of("of-acme", "x"));
     fixture.bolt.secrets().create(SecretSpec.of("of-bolt", "x"));
-    assertThat(readUpTo(others, "of-bolt")).doesNotContain("of-acme", "web");
+    assertThat(readUpTo(others, "of-bolt")).doesNotContain("of-acme", "\"web\"");
   }
 
   @Test
@@ -179,7 +179,7 @@ class CallersTest {
   void aRemovedScopeEndsItsStreamsAndItsIdNeverMeansAnother() throws IOException {
     String byId =
         fixture.token("ann", fixture.swarm.scopes().get("acme").id().toString(), ScopeRole.READ);
-    fixture.acme.secrets().create(SecretSpec.of("early", "x"));
+    fixture.acme.secrets().create(SecretSpec.of("the-first", "x"));
     List<InputStream> streams =
         List.of(open(byId, "GET /events", "", 200), open(ann, "GET /events", "", 200));
 
@@ -191,17 +191,26 @@ class CallersTest {
         .scopes()
         .create("acme", ScopeQuota.NONE)
         .secrets()
-        .create(SecretSpec.of("late", "x"));
+        .create(SecretSpec.of("the-second", "x"));
 
     for (InputStream stream : streams) {
-      assertThat(new String(stream.readAllBytes(), UTF_8)).doesNotContain("late");
+      assertThat(new String(stream.readAllBytes(), UTF_8)).doesNotContain("the-second");
     }
     assertThat(fixture.get(byId, "/secrets").status()).isEqualTo(401);
     assertThat(fixture.get(ann, "/secrets").json().findValuesAsText("Name"))
-        .containsExactly("late");
+        .containsExactly("the-second");
     InputStream past = open(ann, "GET /events?since=1", "", 200);
-    fixture.swarm.scopes().open("acme").secrets().create(SecretSpec.of("last", "x"));
-    assertThat(readUpTo(past, "last")).doesNotContain("early");
+    fixture.swarm.scopes().open("acme").secrets().create(SecretSpec.of("the-third", "x"));
+    assertThat(readUpTo(past, "the-third")).doesNotContain("the-first");
+  }
+
+  @Test
+  void noScopeCanTakeTheIdOfAnotherForItsName() {
+    String id = fixture.swarm.scopes().get("acme").id().toString();
+
+    assertThatThrownBy(() -> fixture.swarm.scopes().create(id, ScopeQuota.NONE))
+        .isInstanceOf(InvalidSpecException.class)
+        .hasMessageContaining("the id of a scope");
   }
 
   @Test

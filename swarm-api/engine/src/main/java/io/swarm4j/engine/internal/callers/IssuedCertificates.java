@@ -13,23 +13,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Where the state keeps the certificates of clients. A scope of null is the default scope. */
 public final class IssuedCertificates {
-  private static final int ID_LENGTH = 25;
-
   private IssuedCertificates() {}
 
   /** The scope of a name or id; null if there is none, or it is being removed. */
   public static @Nullable Scope scope(State state, String reference) {
-    Scope scope = withId(state, reference);
+    Scope scope = state.scopeNamed(reference);
     if (scope == null) {
-      scope = state.scopeNamed(reference);
+      scope = withId(state, reference);
     }
     return scope == null || scope.isRemoved() ? null : scope;
   }
 
-  /** Ids come first, since a scope may take the id of another for its name. */
   private static @Nullable Scope withId(State state, String reference) {
     try {
-      return reference.length() == ID_LENGTH ? state.scope(ScopeId.parse(reference)) : null;
+      return state.scope(ScopeId.parse(reference));
     } catch (InvalidSpecException noId) {
       return null;
     }
