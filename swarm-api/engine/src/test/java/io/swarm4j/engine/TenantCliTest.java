@@ -112,7 +112,7 @@ class TenantCliTest {
         .contains("this is acme")
         .doesNotContain("bolt");
     assertThat(ann.run("info --format {{.Name}}").ok()).isEqualTo("acme");
-    assertThat(ann.run("events --since 1h --until 0s").ok()).containsOnlyOnce("service create");
+    assertThat(ann.run("events --since 1h --until=-1s").ok()).containsOnlyOnce("service create");
 
     List<String> ofAnn = ann.run("ps -q").lines();
     List<String> ofBob = bob.run("ps -q").lines();

@@ -119,7 +119,10 @@ public final class SystemRoutes {
 
   /** A tenant has no node of its own; what its view shows of any has the platform. */
   private NodeDescription description() {
-    Node self = access.isTenant() ? access.swarm().knownView().nodes().stream().findFirst().orElse(null) : access.seat().self();
+    Node self =
+        access.isTenant()
+            ? access.swarm().knownView().nodes().stream().findFirst().orElse(null)
+            : access.seat().self();
     return self == null ? NodeDescription.UNKNOWN : self.description();
   }
 
