@@ -14,7 +14,9 @@ import io.swarm4j.sim.SimulatedNetwork;
 import io.swarm4j.sim.SimulationOptions;
 import io.swarm4j.sim.Trace;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A whole swarm that is repeatable from a seed: real managers, a simulated network and simulated
@@ -39,9 +41,9 @@ public final class SimulatedSwarm implements AutoCloseable {
   private final SimulatedCluster cluster;
   private final Swarm swarm;
 
-  private SimulatedSwarm(SimulatedCluster cluster) {
+  private SimulatedSwarm(SimulatedCluster cluster, List<Admission> admission) {
     this.cluster = cluster;
-    this.swarm = new Swarm(SimulatedBackend.host(cluster));
+    this.swarm = new Swarm(SimulatedBackend.host(cluster, admission));
   }
 
   /** Returns a builder for a swarm; by default with one manager and no workers. */
@@ -138,6 +140,7 @@ public final class SimulatedSwarm implements AutoCloseable {
   /** Configures and starts a simulated swarm. Not thread-safe. */
   public static final class Builder {
     private final SimulationOptions.Builder options = SimulationOptions.of(new SimulatedEngine());
+    private final List<Admission> admission = new ArrayList<>();
 
     private Builder() {}
 
@@ -177,6 +180,12 @@ public final class SimulatedSwarm implements AutoCloseable {
       return this;
     }
 
+    /** Adds a link to the chain that every request passes. No virtual time passes while it runs. */
+    public Builder admission(Admission link) {
+      admission.add(Objects.requireNonNull(link, "link"));
+      return this;
+    }
+
     /** Number of trace lines to show when something fails; 200 by default. */
     public Builder keptTrace(int lines) {
       options.keptTrace(lines);
@@ -185,7 +194,7 @@ public final class SimulatedSwarm implements AutoCloseable {
 
     /** Starts the swarm, and returns when it has a leader and all nodes are ready. */
     public SimulatedSwarm start() {
-      return new SimulatedSwarm(SimulatedCluster.start(options.build()));
+      return new SimulatedSwarm(SimulatedCluster.start(options.build()), admission);
     }
   }
 }

@@ -533,6 +533,7 @@ public final class Swarm implements AutoCloseable {
     private @Nullable Subnet block;
     private Duration startTimeout = Duration.ofSeconds(30);
     private AccessPolicy access = AccessPolicy.OPEN;
+    private final List<Admission> admission = new ArrayList<>();
     private ImageResolver registry = ImageResolver.NONE;
 
     private Builder() {}
@@ -673,6 +674,12 @@ public final class Swarm implements AutoCloseable {
       return this;
     }
 
+    /** Adds a link to the chain that every request passes, such as {@link Admission#restricted}. */
+    public Builder admission(Admission link) {
+      admission.add(Objects.requireNonNull(link, "link"));
+      return this;
+    }
+
     /** Who may run commands in tasks and attach to them; by default everybody. */
     public Builder access(AccessPolicy policy) {
       access = policy;
@@ -742,6 +749,7 @@ public final class Swarm implements AutoCloseable {
               .faults(faults)
               .startTimeout(startTimeout)
               .access(access)
+              .admission(admission)
               .registry(registry);
       if (runtime != null) {
         options.runtime(runtime);

@@ -1,6 +1,7 @@
 package io.swarm4j.internal;
 
 import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.Admission;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
@@ -38,10 +39,12 @@ public record EngineOptions(
     Duration startTimeout,
     AccessPolicy access,
     AuditTrail audit,
-    ImageResolver registry) {
+    ImageResolver registry,
+    List<Admission> admission) {
 
   public EngineOptions {
     nodes = List.copyOf(nodes);
+    admission = List.copyOf(admission);
     runtimeOf = Map.copyOf(runtimeOf);
     addedRuntimes = List.copyOf(addedRuntimes);
   }
@@ -54,6 +57,7 @@ public record EngineOptions(
         .images(JvmImages.NONE)
         .runtimeOf(Map.of())
         .addedRuntimes(List.of())
+        .admission(List.of())
         .time(time)
         .cluster(ClusterSpec.DEFAULT)
         .placement(PlacementOptions.DEFAULT)

@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.PortProblem;
 import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
 import io.swarm4j.internal.api.UpdateCall;
@@ -44,6 +45,7 @@ public final class Host implements AutoCloseable {
   private final Waiting waiting;
   private final TaskAccess taskAccess;
   private final Watches watches;
+  private final AdmissionChain chain;
   private final PlacementModels placement;
   private final OptimisticUpdates updates = new OptimisticUpdates(this);
   private final StateAccess state;
@@ -82,6 +84,7 @@ public final class Host implements AutoCloseable {
             options.access(),
             options.audit());
     this.watches = new Watches(state, watchLoop, waiting, taskAccess);
+    this.chain = new AdmissionChain(options, network, watchLoop);
     this.whole = this;
     this.scope = Scope.DEFAULT;
     this.scopeId = null;
@@ -97,6 +100,7 @@ public final class Host implements AutoCloseable {
     this.network = id == null ? whole.network : new ScopedAccess.ToNetwork(whole.network, state);
     this.taskAccess = new TaskAccess(whole.taskAccess, state);
     this.watches = new Watches(whole.watches, state);
+    this.chain = whole.chain;
     this.whole = whole;
     this.scope = scope;
     this.scopeId = id;
@@ -184,7 +188,17 @@ public final class Host implements AutoCloseable {
 
   /** Hands a request to the leader. */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return UpdateCall.send(() -> forUsers(state.submit(request)));
+    return UpdateCall.send(() -> forUsers(admit(request)));
+  }
+
+  /** The same with a result that completes on the swarm's own threads. */
+  public <T> CompletionStage<T> admit(Function<Transaction, T> request) {
+    return chain.submit(request, state::submit);
+  }
+
+  /** What every request of a user passes. */
+  public AdmissionChain chain() {
+    return chain;
   }
 
   /** A result whose users may have anything follow on it, even what blocks. */
@@ -253,6 +267,7 @@ public final class Host implements AutoCloseable {
 
   /** Fails all waits and ends the facade's own threads. */
   public void release() {
+    chain.close();
     watches.close();
     Closeables.quietly(taskAccess);
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.node;
 
+import io.swarm4j.Admission;
 import io.swarm4j.Program;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.Workers;
@@ -70,6 +71,7 @@ public final class SwarmNodeBuilder {
   private @Nullable CertificateIssuer externalAuthority;
   private @Nullable UnlockKey unlockKey;
   private AccessPolicy access = AccessPolicy.OPEN;
+  private final List<Admission> admission = new ArrayList<>();
   private @Nullable Duration electionTimeout;
   private @Nullable Duration failover;
   private boolean failoverChosen;
@@ -321,6 +323,16 @@ public final class SwarmNodeBuilder {
     return this;
   }
 
+  /**
+   * Adds a link to the chain that every request passes, such as {@link Admission#restricted}. A
+   * request passes the links of the manager that takes it, and then those of the leader. Give the
+   * same links to every node that may become a manager.
+   */
+  public SwarmNodeBuilder admission(Admission link) {
+    admission.add(Objects.requireNonNull(link, "link"));
+    return this;
+  }
+
   /** Who may run commands in tasks; by default everybody. */
   public SwarmNodeBuilder access(AccessPolicy policy) {
     access = policy;
@@ -410,6 +422,7 @@ public final class SwarmNodeBuilder {
         publishOnLocalhost,
         externalAuthority,
         access,
+        admission,
         electionTimeout(),
         time);
   }

@@ -11,6 +11,7 @@ import io.swarm4j.store.HistoryPacker;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Store;
+import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -24,6 +25,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,7 +95,12 @@ public final class ManagerAssembly implements AutoCloseable {
 
   /** Commits a follower's write, or refuses it as stale; fails if this manager does not lead. */
   public CompletionStage<Outcome> accept(Write write) {
-    return manager.control().submit(tx -> forwarded.apply(tx, write));
+    return manager.control().submit(request(write));
+  }
+
+  /** The request that does so, for this manager's control loop. */
+  public Function<Transaction, Outcome> request(Write write) {
+    return tx -> forwarded.apply(tx, write);
   }
 
   /**

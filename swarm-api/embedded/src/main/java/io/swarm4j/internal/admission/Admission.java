@@ -13,6 +13,7 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NodeLabels;
 import io.swarm4j.model.PayloadReference;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What a spec must satisfy beyond its own fields: that names are free and references lead
- * somewhere. All faults are reported together, before anything is stored.
+ * somewhere. All faults are reported together, before anything is stored. These checks come first
+ * in the {@link AdmissionChain}, and again for what a link has changed.
  */
 public final class Admission {
   private final State state;
@@ -76,8 +78,13 @@ public final class Admission {
     return this;
   }
 
-  /** Refuses a service that must not be created. */
-  public void newService(ServiceSpec spec) {
+  /**
+   * Refuses a service that must not be created.
+   *
+   * @return the spec to store, which the links may have changed
+   */
+  public ServiceSpec newService(ServiceSpec wanted) {
+    ServiceSpec spec = Review.admitted(state, null, wanted);
     WorkerCheck.keeps(null, spec);
     Service taken = state.serviceNamed(spec.name());
     if (taken != null) {
@@ -85,13 +92,34 @@ public final class Admission {
           ConflictException.Kind.EXISTS,
           "name conflicts with an existing object: service " + taken.name() + " already exists");
     }
-    references(spec, null).orThrow();
+    references(spec, null, null).orThrow();
+    return spec;
   }
 
-  /** Refuses a spec that a service must not get. */
-  public void changedService(Service service, ServiceSpec spec) {
+  /**
+   * Refuses a spec that a service must not get.
+   *
+   * @return the spec to store, which the links may have changed
+   */
+  public ServiceSpec changedService(Service service, ServiceSpec wanted) {
+    ServiceSpec spec = Review.admitted(state, service, wanted);
+    requireChangeable(service, spec);
+    return spec;
+  }
+
+  /** The same checks for a service that the state has already. */
+  void storedService(@Nullable Service before, Service after) {
+    if (before == null) {
+      WorkerCheck.keeps(null, after.spec());
+      references(after.spec(), after.id(), null).orThrow();
+    } else {
+      requireChangeable(before, after.spec());
+    }
+  }
+
+  private void requireChangeable(Service service, ServiceSpec spec) {
     WorkerCheck.keeps(service.spec(), spec);
-    references(spec, service.id())
+    references(spec, service.id(), service.spec())
         .that(
             spec.name().equals(service.name()),
             Fault.Code.UNSUPPORTED,
@@ -114,12 +142,12 @@ public final class Admission {
    * @param present the worker that it is to change or replace; null if there is none
    */
   public void declaredService(@Nullable Service present, ServiceSpec spec) {
-    references(spec, present == null ? null : present.id()).orThrow();
+    references(spec, present == null ? null : present.id(), present == null ? null : present.spec())
+        .orThrow();
   }
 
-  private Check references(ServiceSpec spec, @Nullable ServiceId self) {
-    Service present = self == null ? null : state.service(self);
-    ServiceSpec before = present == null ? null : present.spec();
+  private Check references(
+      ServiceSpec spec, @Nullable ServiceId self, @Nullable ServiceSpec before) {
     SpecLimits.check(spec, before);
     Check check = Check.of("ServiceSpec");
     TaskSpec task = spec.task();
@@ -147,19 +175,18 @@ public final class Admission {
         "true or false");
     dependencies(spec, check);
     ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
-    size(spec, self, check);
+    size(spec, before, check);
     mounts(spec, before, check);
     new QuotaCheck(state, together.values()).check(check, spec, before);
     return check;
   }
 
   /** Guards against some zeros too many; a service may stay as large as it is. */
-  private void size(ServiceSpec spec, @Nullable ServiceId self, Check check) {
-    Service present = self == null ? null : state.service(self);
+  private void size(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
     int limit = state.cluster().spec().replicaLimit();
     int wanted = wanted(spec);
     check.that(
-        wanted <= limit || (present != null && wanted <= wanted(present.spec())),
+        wanted <= limit || (before != null && wanted <= wanted(before)),
         "mode.replicas",
         wanted,
         "at most " + limit + ", the swarm's replicaLimit; raise the limit if you need more");
@@ -339,10 +366,20 @@ public final class Admission {
       throw new ConflictException(
           ConflictException.Kind.EXISTS, "network with name " + taken.name() + " already exists");
     }
+    network(state, spec, null, surroundings);
+  }
+
+  /** The same checks for a network that the state has already. */
+  static void storedNetwork(State state, Network network, NetworkSurroundings surroundings) {
+    network(state, network.spec(), network.id(), surroundings);
+  }
+
+  private static void network(
+      State state, NetworkSpec spec, @Nullable NetworkId self, NetworkSurroundings surroundings) {
     Check check = Check.of("NetworkSpec");
     Network ingress = NetworkLookup.ingress(state);
     check.that(
-        !spec.ingress() || ingress == null,
+        !spec.ingress() || ingress == null || ingress.id().equals(self),
         Fault.Code.IN_USE,
         "ingress",
         true,
@@ -355,7 +392,7 @@ public final class Admission {
         "ingress",
         true,
         "false: the ingress network is the operator's");
-    check.addAll(surroundings.check(state, spec, null));
+    check.addAll(surroundings.check(state, spec, self));
     check.orThrow();
   }
 }

@@ -29,26 +29,15 @@ public final class QuotaCheck {
   }
 
   /** What services ask for. */
-  private record Demand(long tasks, long cpus, long memory, long ports) {
-    static final Demand NONE = new Demand(0, 0, 0, 0);
+  private record Asked(long tasks, long cpus, long memory, long ports) {
+    static final Asked NONE = new Asked(0, 0, 0, 0);
 
-    Demand plus(Demand other) {
-      return new Demand(
-          sum(tasks, other.tasks),
-          sum(cpus, other.cpus),
-          sum(memory, other.memory),
-          sum(ports, other.ports));
-    }
-
-    /** Amounts beyond all that a number holds are the largest one, and so over every quota. */
-    static long sum(long one, long other) {
-      return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
-    }
-
-    static long product(long tasks, long each) {
-      return Math.multiplyHigh(tasks, each) != 0 || tasks * each < 0
-          ? Long.MAX_VALUE
-          : tasks * each;
+    Asked plus(Asked other) {
+      return new Asked(
+          Demand.sum(tasks, other.tasks),
+          Demand.sum(cpus, other.cpus),
+          Demand.sum(memory, other.memory),
+          Demand.sum(ports, other.ports));
     }
   }
 
@@ -58,11 +47,14 @@ public final class QuotaCheck {
    * @param present its spec so far; null for a new one
    */
   void check(Check check, ServiceSpec spec, @Nullable ServiceSpec present) {
+    if (!state.confinedTo().isEmpty()) {
+      return; // a scope has a quota of its own, and its labels mean nothing here
+    }
     for (Quota quota : state.cluster().spec().quotas()) {
       if (quota.covers(spec)) {
-        Demand own = demand(spec);
-        Demand before = present != null && quota.covers(present) ? demand(present) : Demand.NONE;
-        Demand others = others(quota, spec);
+        Asked own = asked(spec);
+        Asked before = present != null && quota.covers(present) ? asked(present) : Asked.NONE;
+        Asked others = others(quota, spec);
         Limits limits = new Limits(check, quota);
         limits.tell(quota.tasks(), own.tasks, before.tasks, others.tasks, count("task"));
         limits.tell(quota.nanoCpus(), own.cpus, before.cpus, others.cpus, Amounts::cpus);
@@ -100,7 +92,7 @@ public final class QuotaCheck {
     }
   }
 
-  private Demand others(Quota quota, ServiceSpec spec) {
+  private Asked others(Quota quota, ServiceSpec spec) {
     Map<String, ServiceSpec> specs = new LinkedHashMap<>();
     for (Service service : state.services()) {
       if (!service.isRemoved()) {
@@ -111,18 +103,18 @@ public final class QuotaCheck {
     specs.remove(key(spec));
     return specs.values().stream()
         .filter(quota::covers)
-        .map(this::demand)
-        .reduce(Demand.NONE, Demand::plus);
+        .map(this::asked)
+        .reduce(Asked.NONE, Asked::plus);
   }
 
   private static String key(ServiceSpec spec) {
     return spec.name().toLowerCase(Locale.ROOT);
   }
 
-  private Demand demand(ServiceSpec spec) {
+  private Asked asked(ServiceSpec spec) {
     long tasks = tasks(spec);
     Resources reserved = spec.task().resources().reserved();
-    return new Demand(
+    return new Asked(
         tasks,
         Demand.product(tasks, reserved.nanoCpus()),
         Demand.product(tasks, reserved.memoryBytes()),

@@ -10,6 +10,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,7 @@ public final class Readmission {
         RecordLimits.check(state, record);
         return true;
       }
+      ScopeQuotas.check(whole, List.of(new Change(present, made)));
       if (made instanceof Service service) {
         service(state, (Service) present, service);
         return true;

@@ -132,7 +132,7 @@ final class JobCall {
   }
 
   private <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return Actor.as(actor, () -> host.state().submit(request));
+    return Actor.as(actor, () -> host.admit(request));
   }
 
   /** Returns what keeps the run from starting; empty if it has started, now or before. */

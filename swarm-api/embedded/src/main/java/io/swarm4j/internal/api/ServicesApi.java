@@ -36,6 +36,7 @@ import io.swarm4j.stream.LogReceiver;
 import io.swarm4j.stream.LogSource;
 import java.io.IOException;
 import java.net.Socket;
+import io.swarm4j.time.Ids;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
@@ -45,6 +46,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -106,12 +108,14 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
     if (wanted.task().forceUpdate() == 0) {
       wanted = wanted.withTask(wanted.task().withForceUpdate(present.spec().task().forceUpdate()));
     }
-    return wanted.equals(present.spec()) ? present : changed(tx, present, wanted);
+    if (!wanted.equals(present.spec())) {
+      wanted = host.admission(tx).changedService(present, wanted);
+    }
+    return wanted.equals(present.spec()) ? present : ServiceWrites.update(tx, present, wanted);
   }
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {
-    host.admission(tx).newService(spec);
-    return ServiceWrites.create(tx, id, spec);
+    return ServiceWrites.create(tx, id, host.admission(tx).newService(spec));
   }
 
   @Override
@@ -121,19 +125,30 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<ServicePlan> planAsync(ServiceSpec spec) {
-    return ImagePins.ask(registry, List.of(spec)).thenApply(pins -> plan(spec, pins));
+    return ImagePins.ask(registry, List.of(spec), pins -> plan(spec, pins));
   }
 
-  private ServicePlan plan(ServiceSpec spec, ImagePins pins) {
-    try (DryRun dryRun = new DryRun(host.view(), host.options())) {
-      return dryRun.plan(
-          (tx, ids) -> {
-            Service present = tx.serviceNamed(spec.name());
-            return present == null
-                ? created(tx, pins.pin(spec, null), ids.service())
-                : changed(tx, present, pins.pin(spec, present.spec()));
-          });
-    }
+  private CompletionStage<ServicePlan> plan(ServiceSpec spec, ImagePins pins) {
+    AtomicReference<Ids> ofDryRun = new AtomicReference<>();
+    Function<Transaction, Service> request =
+        tx -> {
+          Service present = tx.serviceNamed(spec.name());
+          return present == null
+              ? created(tx, pins.pin(spec, null), Objects.requireNonNull(ofDryRun.get()).service())
+              : changed(tx, present, pins.pin(spec, present.spec()));
+        };
+    return host.chain()
+        .plan(
+            request,
+            admitted -> {
+              try (DryRun dryRun = new DryRun(host.view(), host.options())) {
+                return dryRun.plan(
+                    (tx, ids) -> {
+                      ofDryRun.set(ids);
+                      return admitted.apply(tx);
+                    });
+              }
+            });
   }
 
   @Override
@@ -195,8 +210,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   }
 
   private Service changed(Transaction tx, Service present, ServiceSpec spec) {
-    host.admission(tx).changedService(present, spec);
-    return ServiceWrites.update(tx, present, spec);
+    return ServiceWrites.update(tx, present, host.admission(tx).changedService(present, spec));
   }
 
   private static void requireVersion(Service present, long version) {

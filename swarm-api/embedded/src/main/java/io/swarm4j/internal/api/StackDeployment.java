@@ -9,6 +9,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.admission.Review;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Config;
@@ -160,7 +161,9 @@ final class StackDeployment {
       }
       Check.of("NetworkSpec")
           .that(
-              otherSubnet || present.spec().equals(wanted),
+              otherSubnet
+                  || present.spec().equals(wanted)
+                  || Review.wouldBecome(tx, spec, present.spec()),
               Fault.Code.UNSUPPORTED,
               "",
               spec,
@@ -218,13 +221,16 @@ final class StackDeployment {
       }
     }
     if (present == null) {
-      admission.newService(spec);
+      spec = admission.newService(spec);
+    } else if (!present.spec().equals(spec)) {
+      spec = admission.changedService(present, spec);
+    }
+    if (present == null) {
       ServiceWrites.create(tx, ids.service(), spec);
       created.add("service " + spec.name());
     } else if (present.spec().equals(spec)) {
       unchanged.add("service " + spec.name());
     } else {
-      admission.changedService(present, spec);
       ServiceWrites.update(tx, present, spec);
       updated.add("service " + spec.name());
     }

@@ -55,9 +55,11 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public Deployment deploy(Path composeFile, ComposeOptions options) {
+    ComposeOptions usable =
+        host.isTenant() ? options.toBuilder().selfContained(true).build() : options;
     Stack stack;
     try {
-      stack = ComposeFile.read(composeFile, options);
+      stack = ComposeFile.read(composeFile, usable);
     } catch (ComposeException refused) {
       throw refused.rest().map(rest -> withFaults(rest, refused)).orElse(refused);
     }

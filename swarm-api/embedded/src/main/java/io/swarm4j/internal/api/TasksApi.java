@@ -85,7 +85,10 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public Interaction exec(String task, ExecSpec spec, ExecStreams streams) {
     View view = host.view();
-    return host.taskAccess().console().exec(view, Lookup.task(view, task), spec, streams);
+    Task found = Lookup.task(view, task);
+    ExecSpec admitted =
+        host.chain().hasLinks() ? host.join(host.chain().command(view, found, spec)) : spec;
+    return host.taskAccess().console().exec(view, found, admitted, streams);
   }
 
   @Override

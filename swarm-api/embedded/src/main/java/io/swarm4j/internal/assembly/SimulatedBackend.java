@@ -21,6 +21,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,10 +36,11 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   private final FailoverWatches watches = new FailoverWatches();
 
   /** Takes over a swarm that runs. */
-  public static Host host(SimulatedCluster cluster) {
+  public static Host host(SimulatedCluster cluster, List<io.swarm4j.Admission> admission) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
     EngineOptions options =
         EngineOptions.named("simulated", cluster.time())
+            .admission(admission)
             .startTimeout(Duration.ofMinutes(1))
             .build();
     return new Host(options, backend.watchLoop, backend, backend, NetworkAccess.NONE);

@@ -10,6 +10,7 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.network.LeaderNetwork;
 import io.swarm4j.internal.network.ManagerNetwork;
@@ -196,6 +197,9 @@ public final class ManagerPart implements AutoCloseable {
       KnownManagers known,
       @Nullable MeetService members) {
     PeerSearch peers = new PeerSearch(client, known, group, this::whereabouts, this::isLeaderless);
+    AdmissionChain chain =
+        resources.own(
+            new AdmissionChain(MemberNode.engineOptions(settings, audit), network, manager.loop()));
     NodeServer server =
         resources.own(
             NodeServer.start(
@@ -209,6 +213,7 @@ public final class ManagerPart implements AutoCloseable {
                     peers,
                     early,
                     assembly,
+                    chain,
                     joins,
                     sessions,
                     names,

@@ -479,6 +479,7 @@ public final class MemberNode implements AutoCloseable {
         .network(true)
         .localhost(settings.publishOnLocalhost())
         .access(settings.access())
+        .admission(settings.admission())
         .audit(audit)
         .build();
   }

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal;
 
+import io.swarm4j.Admission;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.node.internal.rpc.HostPort;
@@ -9,6 +10,7 @@ import io.swarm4j.stream.AccessPolicy;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +26,13 @@ public record NodeSettings(
     boolean publishOnLocalhost,
     @Nullable CertificateIssuer externalAuthority,
     AccessPolicy access,
+    List<Admission> admission,
     Duration electionTimeout,
     Time time) {
 
   public NodeSettings {
     engineLabels = Map.copyOf(engineLabels);
+    admission = List.copyOf(admission);
   }
 
   public HostPort listen() {
@@ -52,6 +56,7 @@ public record NodeSettings(
         publishOnLocalhost,
         externalAuthority,
         access,
+        admission,
         electionTimeout,
         time);
   }

@@ -94,12 +94,14 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     Cluster cluster =
         new Cluster(identity.cluster(), Meta.NEW, settings.cluster(), authority, null);
     host.join(
-        host.submit(
-            tx -> {
-              plan.bootstrap(tx, part.manager().control().ids(), ClusterApi.locked(cluster, true));
-              Node first = firstNode(identity.node(), settings, address, part.whereabouts());
-              return tx.put(first.withSpec(first.spec().withAvailability(availability)));
-            }));
+        host.state()
+            .submit(
+                tx -> {
+                  plan.bootstrap(
+                      tx, part.manager().control().ids(), ClusterApi.locked(cluster, true));
+                  Node first = firstNode(identity.node(), settings, address, part.whereabouts());
+                  return tx.put(first.withSpec(first.spec().withAvailability(availability)));
+                }));
     String raft = part.whereabouts().raft();
     return new Memory(settings.hostname(), address, List.of(part.address().toString()))
         .withRaft(raft, Map.of(identity.node().toString(), raft));

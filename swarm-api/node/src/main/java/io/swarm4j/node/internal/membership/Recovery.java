@@ -125,15 +125,16 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     host.join(part.leads());
     NodeId self = part.id();
     host.join(
-        host.submit(
-            tx -> {
-              others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
-                  .forEach(node -> remove(tx, node));
-              if (tx.node(self) == null) {
-                tx.put(Bootstrap.firstNode(self, settings, "", part.whereabouts()));
-              }
-              return self;
-            }));
+        host.state()
+            .submit(
+                tx -> {
+                  others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
+                      .forEach(node -> remove(tx, node));
+                  if (tx.node(self) == null) {
+                    tx.put(Bootstrap.firstNode(self, settings, "", part.whereabouts()));
+                  }
+                  return self;
+                }));
   }
 
   private static List<Node> others(State state, Predicate<Node> which) {

@@ -6,12 +6,14 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.membership.Departures;
@@ -38,9 +40,11 @@ import io.swarm4j.node.internal.rpc.NodeProtocol.WriteRequest;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Transaction;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -53,6 +57,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements the methods of the node protocol on a manager.
  *
+ * @param chain admits what other nodes ask the leader for
  * @param audit what is done through this manager
  * @param learned hears where a manager's copy of the log is
  * @param leader where the leader is found; null if unknown
@@ -63,6 +68,7 @@ public record ManagerRpcService(
     PeerSearch peers,
     EarlyCalls early,
     ManagerAssembly assembly,
+    AdmissionChain chain,
     JoinService joins,
     SessionCalls sessions,
     Discovery names,
@@ -93,7 +99,8 @@ public record ManagerRpcService(
             request.premises());
     return early
         .decided()
-        .thenCompose(now -> assembly.accept(write))
+        .thenCompose(
+            now -> chain.forwarded(write, assembly.request(write), manager.control()::submit))
         .thenApply(outcome -> new WriteOutcome(outcome.committed(), outcome.newest()));
   }
 
@@ -204,9 +211,13 @@ public record ManagerRpcService(
   @Override
   public CompletionStage<Guests.Place> attach(Guests.Guest request) {
     NodeId caller = AuthInterceptor.CALLER.get().node();
-    return manager
-        .control()
-        .submit(tx -> Guests.admit(tx, manager.control().ids().service(), caller, request));
+    AtomicReference<@Nullable ServiceId> id = new AtomicReference<>(); // its name has the id
+    return chain.submit(
+        tx -> {
+          id.compareAndSet(null, manager.control().ids().service());
+          return Guests.admit(tx, Objects.requireNonNull(id.get()), caller, request);
+        },
+        manager.control()::submit);
   }
 
   @Override

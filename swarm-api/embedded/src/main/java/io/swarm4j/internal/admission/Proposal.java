@@ -1,0 +1,138 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.store.Change;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a request does to one object, as links see it. It has no ids and times, so it is equal each
+ * time that the request runs.
+ *
+ * @param before the spec so far; null for a new object
+ * @param after the spec that is asked for; null for a removal
+ */
+record Proposal(
+    String caller,
+    String scope,
+    String kind,
+    String name,
+    @Nullable Object before,
+    @Nullable Object after) {
+  static final String SERVICE = "service";
+  static final String NETWORK = "network";
+  static final String JOB_RUN = "job run";
+
+  /** What a job run is given. */
+  record Parameters(Map<String, String> values) {}
+
+  /** The part of a stored object that users specify. */
+  private record Specified(String kind, String name, Object spec) {
+    static @Nullable Specified of(@Nullable StoreObject object) {
+      if (object instanceof Service service && !service.isRemoved()) {
+        return new Specified(SERVICE, service.name(), service.spec());
+      } else if (object instanceof Network network) {
+        return new Specified(NETWORK, network.name(), network.spec());
+      } else if (object instanceof Secret secret) {
+        return new Specified("secret", secret.spec().name(), secret.spec());
+      } else if (object instanceof Config config) {
+        return new Specified("config", config.spec().name(), config.spec());
+      } else if (object instanceof Volume volume) {
+        return new Specified("volume", volume.name(), volume.id());
+      } else if (object instanceof Node node) {
+        return new Specified("node", node.hostname(), node.spec());
+      } else if (object instanceof Scope scope && !scope.isRemoved()) {
+        return new Specified("scope", scope.name(), scope.quota());
+      }
+      return object instanceof Cluster cluster
+          ? new Specified("cluster", cluster.id().toString(), cluster.spec())
+          : null;
+    }
+  }
+
+  /** One for a spec that changes, and one for each run of a job that begins. */
+  static List<Proposal> of(String caller, Change change) {
+    List<Proposal> all = new ArrayList<>(1);
+    String scope = change.latest().scope();
+    Specified before = Specified.of(change.before());
+    Specified after = Specified.of(change.after());
+    Specified latest = after == null ? before : after;
+    Object old = before == null ? null : before.spec;
+    Object wanted = after == null ? null : after.spec;
+    boolean joins = before == null && change.after() instanceof Node; // its token admits it
+    if (latest != null && !joins && !Objects.equals(old, wanted)) {
+      all.add(new Proposal(caller, scope, latest.kind, latest.name, old, wanted));
+    }
+    if (change.after() instanceof Service job && job.job() != null) {
+      int last =
+          change.before() instanceof Service was && was.job() != null ? was.job().iteration() : 0;
+      for (JobRun run : job.job().active()) {
+        if (run.iteration() > last) {
+          Map<String, String> given = new TreeMap<>(run.parameters());
+          given.remove(JobVariables.CALL);
+          all.add(new Proposal(caller, scope, JOB_RUN, job.name(), null, new Parameters(given)));
+        }
+      }
+    }
+    return all;
+  }
+
+  /** Whether a link may put another spec in the place of the one that is asked for. */
+  boolean mayBecome(Object changed) {
+    if (after instanceof ServiceSpec && changed instanceof ServiceSpec service) {
+      return service.name().equals(name);
+    } else if (after instanceof NetworkSpec && changed instanceof NetworkSpec network) {
+      return before == null && network.name().equals(name);
+    } else if (after instanceof SecretSpec asked && changed instanceof SecretSpec secret) {
+      return secret.equals(asked.withLabels(secret.labels()));
+    } else if (after instanceof ConfigSpec asked && changed instanceof ConfigSpec config) {
+      return config.equals(asked.withLabels(config.labels()));
+    }
+    return after instanceof ExecSpec asked
+        && changed instanceof ExecSpec command
+        && command.actor().equals(asked.actor());
+  }
+
+  Proposal with(Object changed) {
+    return new Proposal(caller, scope, kind, name, before, changed);
+  }
+
+  /** The object with the spec that a link has changed. */
+  StoreObject appliedTo(StoreObject object) {
+    if (object instanceof Service service && after instanceof ServiceSpec spec) {
+      return service.withSpec(spec);
+    } else if (object instanceof Network network && after instanceof NetworkSpec spec) {
+      return new Network(network.id(), network.meta(), spec, network.pools(), network.vni());
+    } else if (object instanceof Secret secret && after instanceof SecretSpec spec) {
+      return new Secret(secret.id(), secret.meta(), spec, secret.version());
+    } else if (object instanceof Config config && after instanceof ConfigSpec spec) {
+      return new Config(config.id(), config.meta(), spec, config.version());
+    }
+    throw new IllegalStateException("links cannot change " + this);
+  }
+
+  /** Without the specs, which may hold secrets. */
+  @Override
+  public String toString() {
+    return kind + " " + name;
+  }
+}

@@ -1,0 +1,422 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.Admission.Request;
+import io.swarm4j.agent.ExecSpec;
+import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.model.Affinity;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ConfigReference;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.Constraint;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.DisconnectPolicy;
+import io.swarm4j.model.EndpointSpec;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.FileTarget;
+import io.swarm4j.model.GenericResource;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.HealthTimes;
+import io.swarm4j.model.HostAddress;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Placement;
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Privileges;
+import io.swarm4j.model.Probes;
+import io.swarm4j.model.Quota;
+import io.swarm4j.model.ResourceRequirements;
+import io.swarm4j.model.Resources;
+import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.SecretReference;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.SoftConstraint;
+import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.TopologyLimit;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.endpoint.ServiceBalancing;
+import io.swarm4j.store.State;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** What the restricted profile allows in each field of a spec. An instance judges one spec. */
+final class RestrictedFields {
+  /** An ending task no longer counts in the quota, so it must not last. */
+  private static final Duration LONGEST_STOP = Duration.ofMinutes(5);
+
+  private static final Duration SHORTEST_PROBE_INTERVAL = Duration.ofMillis(100);
+  private static final int MOST_OPEN_FILES = 65536;
+
+  /** Engine API, nodes, the managers' log, relays, overlays and metrics, by default. */
+  private static final Set<Integer> SWARM_PORTS = Set.of(2375, 2376, 2377, 2378, 2379, 4789, 9323);
+
+  private static final Pattern RESERVED_LABEL =
+      Pattern.compile("(swarm4j|io\\.swarm4j|com\\.docker\\.swarm)(\\..*)?", Pattern.DOTALL);
+
+  /** Settings that concern the service's own tasks alone. */
+  private static final Pattern OWN_SETTING =
+      Pattern.compile(
+          "swarm4j\\.(dns\\.members|moves\\.(max-missing|parallelism|on-drain|local-data)"
+              + "|lb\\.(algorithm|proxy-protocol|proxy-protocol-in|same-node-first|stickiness"
+              + "|max-connections|max-per-backend|idle-timeout|slow-start|drain))");
+
+  private static final Pattern NODE_FIELD = Pattern.compile("\\.Node\\b");
+  private static final Pattern VOLUME_NAME =
+      Pattern.compile("([\\w.-]|\\{\\{ *\\.(Service\\.(ID|Name)|Task\\.Slot) *}})++");
+  private static final Pattern TMPFS_OPTION =
+      Pattern.compile("(no)?exec|nosuid|nodev|noatime|(uid|gid|mode)=[0-9]+");
+  private static final Pattern NO_NEW_PRIVILEGES = Pattern.compile("no-new-privileges([=:]true)?");
+
+  private static final String NO_NODE = "no placeholders for the node";
+  private static final String NO_SETTINGS = "no labels that are settings of the swarm";
+
+  static final FieldRules<RestrictedFields> RULES = new FieldRules<>();
+
+  static {
+    service();
+    container();
+    placement();
+    others();
+  }
+
+  private static void service() {
+    RULES
+        .open(ServiceSpec.class, "name task mode update rollback endpoint disconnect job")
+        .open(ServiceSpec.class, "registryLogin networksOfService leftOut")
+        .when(
+            ServiceSpec.class,
+            "labels",
+            Map.Entry.class,
+            label -> isFree(label) || isOwnSetting(label),
+            NO_SETTINGS + " beyond balancing, names and moves, and a drain of at most 5m")
+        .open(ServiceMode.Replicated.class, "replicas")
+        .open(ServiceMode.ReplicatedJob.class, "maxConcurrent totalCompletions")
+        .open(UpdatePolicy.class, "parallelism delay failureAction monitor maxFailureRatio")
+        .open(UpdatePolicy.class, "order progressDeadline whilePaused")
+        .open(DisconnectPolicy.ReplaceAfter.class, "after onReturn")
+        .open(DisconnectPolicy.StopAfter.class, "after")
+        .open(DisconnectPolicy.Fence.class, "after")
+        .open(JobPolicy.class, "schedule onRequest deadline required concurrentRuns")
+        .when(
+            JobPolicy.class, "parameters", Map.Entry.class, e -> !readsNode(e.getValue()), NO_NODE)
+        .when(JobPolicy.class, "keepRuns", Integer.class, runs -> runs <= 100, "at most 100")
+        .open(JobSchedule.class, "cron zone missedRuns concurrency")
+        .open(EndpointSpec.class, "mode ports")
+        .open(PortSpec.class, "name protocol target")
+        .given(
+            PortSpec.class,
+            "published",
+            Integer.class,
+            RestrictedFields::mayPublish,
+            its ->
+                "0 for a free port, or one from "
+                    + its.profile.firstPort()
+                    + " to "
+                    + its.profile.lastPort()
+                    + " that the swarm itself does not use")
+        .when(
+            PortSpec.class,
+            "publishMode",
+            Object.class,
+            PortSpec.PublishMode.INGRESS::equals,
+            "ingress mode")
+        .closed(PortSpec.class, "bind", "no address of the host")
+        .open(TaskSpec.class, "container resources restart placement networks dependsOn")
+        .open(TaskSpec.class, "forceUpdate")
+        .closed(TaskSpec.class, "logDriver", "no log driver and no options for one")
+        .open(TaskSpec.LogDriver.class, "name options")
+        .open(ResourceRequirements.class, "limits reservations memorySwappiness")
+        .when(ResourceRequirements.class, "swapBytes", Long.class, swap -> swap == 0, "no swap")
+        .given(
+            ResourceRequirements.class,
+            "pidsLimit",
+            Long.class,
+            (its, most) -> its.profile.processes() == 0 || most <= its.profile.processes(),
+            its -> "at most " + its.profile.processes())
+        .open(Resources.class, "nanoCpus memoryBytes")
+        .closed(Resources.class, "generic", "no devices or other generic resources")
+        .open(GenericResource.Discrete.class, "kind count")
+        .open(GenericResource.Named.class, "kind value")
+        .open(RestartPolicy.class, "condition delay maxAttempts window")
+        .when(
+            RestartPolicy.class,
+            "backoff",
+            Object.class,
+            RestartPolicy.Backoff.DEFAULT::equals,
+            "the default backoff")
+        .open(RestartPolicy.Backoff.class, "threshold max stableAfter")
+        .given(
+            NetworkAttachmentSpec.class,
+            "network",
+            String.class,
+            RestrictedFields::isOverlay,
+            its -> "an overlay network, none of the host")
+        .open(NetworkAttachmentSpec.class, "aliases address")
+        .closed(NetworkAttachmentSpec.class, "driverOptions", "no options")
+        .open(Dependency.class, "service condition stopInReverse");
+  }
+
+  private static void container() {
+    Class<?> container = ContainerSpec.class;
+    RULES
+        .open(container, "image command args workingDir user groups tty openStdin readOnly init")
+        .open(container, "stopSignal health probes healthTimes mounts secrets configs hosts")
+        .open(container, "moreHosts dns exposedPorts privileges hiddenEnv envOrder")
+        .when(container, "env", Map.Entry.class, each -> !readsNode(each.getValue()), NO_NODE)
+        .when(container, "hostname", String.class, name -> !readsNode(name), NO_NODE)
+        .when(container, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
+        .when(
+            container,
+            "stopGracePeriod",
+            Duration.class,
+            grace -> grace.compareTo(LONGEST_STOP) <= 0,
+            "at most 5m")
+        .closed(container, "sysctls", "no kernel parameters")
+        .when(
+            container,
+            "ulimits",
+            ContainerSpec.Ulimit.class,
+            limit ->
+                limit.name().equals("nofile")
+                    && Math.min(limit.soft(), limit.hard()) >= 0
+                    && limit.hard() <= MOST_OPEN_FILES,
+            "only nofile, up to " + MOST_OPEN_FILES)
+        .open(ContainerSpec.Ulimit.class, "name soft hard")
+        .when(container, "oomScoreAdj", Integer.class, score -> score > 0, "0 or more")
+        .open(HostAddress.class, "name address")
+        .closed(ContainerSpec.DnsConfig.class, "nameservers", "the swarm's name servers")
+        .open(ContainerSpec.DnsConfig.class, "search options")
+        .closed(Privileges.class, "privileged", "no privileged mode")
+        .closed(Privileges.class, "capabilitiesAdd", "no added capabilities")
+        .closed(Privileges.class, "devices", "no devices")
+        .open(Privileges.class, "capabilitiesDrop")
+        .when(
+            Privileges.class,
+            "securityOptions",
+            String.class,
+            NO_NEW_PRIVILEGES.asMatchPredicate(),
+            "only no-new-privileges")
+        .when(
+            Mount.class,
+            "type",
+            Object.class,
+            type -> type == Mount.MountType.VOLUME || type == Mount.MountType.TMPFS,
+            "a volume or a tmpfs, no path or socket of the host")
+        .given(
+            Mount.class,
+            "source",
+            String.class,
+            RestrictedFields::isSource,
+            its -> "a name, whose only placeholders are .Service.ID, .Service.Name and .Task.Slot")
+        .when(Mount.class, "target", String.class, target -> !readsNode(target), NO_NODE)
+        .when(Mount.class, "driver", String.class, "local"::equals, "the driver local")
+        .closed(Mount.class, "driverOptions", "no options, which could mount a path of the host")
+        .when(
+            Mount.class,
+            "labels",
+            Map.Entry.class,
+            label -> isFree(label) && !readsNode(label.getValue()),
+            NO_SETTINGS + ", and " + NO_NODE)
+        .open(Mount.class, "readOnly noCopy tmpfsBytes tmpfsMode subpath")
+        .closed(Mount.class, "propagation", "no propagation")
+        .when(
+            Mount.class,
+            "options",
+            String.class,
+            TMPFS_OPTION.asMatchPredicate(),
+            "exec, noexec, nosuid, nodev, noatime, uid, gid or mode")
+        .open(SecretReference.class, "secret file onChange")
+        .open(ConfigReference.class, "config file onChange")
+        .open(FileTarget.class, "name uid gid")
+        .when(FileTarget.class, "mode", Integer.class, mode -> mode <= 0777, "0 to 0777")
+        .open(Probes.class, "startup readiness liveness")
+        .open(HealthCheck.class, "probe")
+        .open(HealthCheck.Probe.Exec.class, "command")
+        .open(HealthCheck.Probe.Shell.class, "line")
+        .open(HealthCheck.Probe.Http.class, "port path")
+        .open(HealthCheck.Probe.Tcp.class, "port")
+        .closed(HealthCheck.Probe.Callback.class, "name", "no callback of the node's program");
+    for (Class<?> times : List.of(HealthCheck.class, HealthTimes.class)) {
+      RULES
+          .open(times, "timeout retries startPeriod")
+          .when(
+              times,
+              "interval startInterval",
+              Duration.class,
+              time -> time.isZero() || time.compareTo(SHORTEST_PROBE_INTERVAL) >= 0,
+              "at least 100ms");
+    }
+  }
+
+  private static void placement() {
+    RULES
+        .when(
+            Placement.class,
+            "constraints",
+            Constraint.class,
+            RestrictedFields::choosesNoNode,
+            "only node.role==worker and node.platform")
+        .open(Constraint.class, "key operator value written")
+        .open(Placement.class, "preferences maxReplicasPerNode platforms topology")
+        .open(Placement.SpreadPreference.class, "descriptor")
+        .open(Placement.Platform.class, "os architecture")
+        .open(TopologyLimit.class, "attribute maxSkew maxReplicas weight")
+        .given(
+            Placement.class,
+            "affinities",
+            Affinity.class,
+            RestrictedFields::isAboutOwn,
+            its -> "no rules about services of others")
+        .open(Affinity.class, "kind service attribute weight")
+        .closed(Placement.class, "wishes", "no wishes for nodes")
+        .open(SoftConstraint.class, "constraint weight")
+        .closed(Placement.class, "priority", "no priority");
+  }
+
+  private static void others() {
+    RULES
+        .open(NetworkSpec.class, "name internal attachable ipv6 encrypted")
+        .when(NetworkSpec.class, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
+        .when(NetworkSpec.class, "driver", String.class, "overlay"::equals, "overlay")
+        .when(
+            NetworkSpec.class,
+            "options",
+            Map.Entry.class,
+            option -> option.getKey().equals("encrypted"),
+            "no option but encrypted")
+        .closed(NetworkSpec.class, "ingress", "no ingress network")
+        .closed(NetworkSpec.class, "pools", "no subnet; the network gets a free one")
+        .open(NetworkSpec.IpPool.class, "subnet range gateway reserved")
+        .open(ExecSpec.class, "command env workingDir user stdin tty size actor")
+        .given(
+            ExecSpec.class,
+            "processes",
+            Object.class,
+            (its, set) -> its.spec instanceof ExecSpec top && isPlainListing(top.command()),
+            its -> "a list of processes without options, because the node runs ps")
+        .open(TerminalSize.class, "columns rows");
+    for (Class<?> payload : List.of(SecretSpec.class, ConfigSpec.class)) {
+      RULES
+          .open(payload, "name data")
+          .when(payload, "labels", Map.Entry.class, RestrictedFields::isFree, NO_SETTINGS)
+          .given(
+              payload,
+              "templated",
+              Object.class,
+              (its, set) -> !readsNode(its.content()),
+              its -> NO_NODE);
+    }
+  }
+
+  private final RestrictedProfile profile;
+  private final State whole;
+  private final String scope;
+  private final Record spec;
+
+  RestrictedFields(RestrictedProfile profile, Request request, Record spec) {
+    this.profile = profile;
+    this.whole = request.state();
+    this.scope = request.scope();
+    this.spec = spec;
+  }
+
+  /** A fault for each value that is not allowed. */
+  Check check() {
+    Check check = Check.of(spec.getClass().getSimpleName());
+    if (FieldRules.SPECS.contains(spec.getClass())) {
+      RULES.check(
+          this,
+          spec,
+          profile.opened(),
+          (path, value, accepted) ->
+              check.that(
+                  false,
+                  Fault.Code.UNSUPPORTED,
+                  path,
+                  value instanceof Map.Entry<?, ?> entry ? entry.getKey() : value,
+                  "in the restricted profile, " + accepted));
+    }
+    return check;
+  }
+
+  /** Whether a template may use facts of the node; each way to them names the field. */
+  static boolean readsNode(Object value) {
+    String text = value.toString();
+    int start = text.indexOf("{{");
+    return start >= 0 && NODE_FIELD.matcher(text).find(start);
+  }
+
+  private String content() {
+    Payload data = spec instanceof SecretSpec secret ? secret.data() : ((ConfigSpec) spec).data();
+    return new String(data.bytes(), StandardCharsets.UTF_8);
+  }
+
+  private static boolean isFree(Map.Entry<?, ?> label) {
+    return !RESERVED_LABEL.matcher(label.getKey().toString()).matches();
+  }
+
+  private static boolean isOwnSetting(Map.Entry<?, ?> label) {
+    String key = label.getKey().toString();
+    Duration drain = ServiceBalancing.orDefault(Map.of(key, label.getValue().toString())).drain();
+    return OWN_SETTING.matcher(key).matches() && drain.compareTo(LONGEST_STOP) <= 0;
+  }
+
+  private static boolean isPlainListing(List<String> command) {
+    return command.equals(List.of("ps")) || command.equals(List.of("ps", "-ef"));
+  }
+
+  private static boolean choosesNoNode(Constraint constraint) {
+    String key = constraint.key().toLowerCase(Locale.ROOT);
+    String role = constraint.operator() == Constraint.Operator.EQUAL ? "worker" : "manager";
+    return key.startsWith("node.platform.")
+        || (key.equals("node.role") && constraint.value().equalsIgnoreCase(role));
+  }
+
+  /** The source of any other type of mount is judged by that type. */
+  private boolean isSource(String source) {
+    return VOLUME_NAME.matcher(source).matches()
+        || ((ServiceSpec) spec)
+            .task().container().mounts().stream()
+                .filter(mount -> source.equals(mount.source()))
+                .noneMatch(mount -> mount.type() == Mount.MountType.VOLUME);
+  }
+
+  private boolean mayPublish(int port) {
+    return port >= profile.firstPort()
+        && port <= profile.lastPort()
+        && !SWARM_PORTS.contains(port)
+        && port != whole.cluster().spec().dataPathPort();
+  }
+
+  /** One that does not exist is refused for that by the checks of every swarm. */
+  private boolean isOverlay(String reference) {
+    Network network = NetworkLookup.find(whole.in(scope), reference);
+    return network == null || network.spec().driver().equals("overlay");
+  }
+
+  /** Names resolve within a scope; in the default scope, each stack counts as an owner. */
+  private boolean isAboutOwn(Affinity rule) {
+    ServiceSpec own = (ServiceSpec) spec;
+    Service other = whole.in(scope).serviceNamed(rule.service());
+    String stack = own.labels().get(Quota.NAMESPACE);
+    return !scope.isEmpty()
+        || rule.service().equalsIgnoreCase(own.name())
+        || (other != null
+            && stack != null
+            && stack.equals(other.spec().labels().get(Quota.NAMESPACE)));
+  }
+}

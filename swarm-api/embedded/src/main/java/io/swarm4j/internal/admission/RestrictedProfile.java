@@ -1,0 +1,193 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.Admission;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription.Images;
+import io.swarm4j.model.ResourceRequirements;
+import io.swarm4j.model.Resources;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.WorkerLabels;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * The restricted profile: completes a service with limits, and has {@link RestrictedFields} judge
+ * every spec.
+ *
+ * @param opened paths of the fields that may have any value
+ * @param isolates whether tasks must be containers
+ */
+public record RestrictedProfile(
+    boolean inDefaultScope,
+    Set<String> opened,
+    Resources limits,
+    long processes,
+    int firstPort,
+    int lastPort,
+    boolean isolates)
+    implements Admission.Restricted {
+
+  public static final RestrictedProfile DEFAULT =
+      new RestrictedProfile(true, Set.of(), Resources.of(0.5, 512L << 20), 1024, 1024, 65535, true);
+
+  @Override
+  public void review(Request request) {
+    if (request.scope().isEmpty() && !inDefaultScope) {
+      return;
+    }
+    if (request.kind().equals(Proposal.JOB_RUN)) {
+      run(request);
+    } else if (!onlyShrinks(request)) {
+      request.change(ServiceSpec.class, this::completed);
+      request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
+    }
+  }
+
+  /**
+   * A job from before the profile does not run until it conforms; workers are the program's own.
+   */
+  private void run(Request request) {
+    Service job = request.state().in(request.scope()).serviceNamed(request.name());
+    if (job != null && !WorkerLabels.isWorker(job.spec())) {
+      Check check = check(request, job.spec());
+      check.that(
+          completed(job.spec()).equals(job.spec()),
+          Fault.Code.MISSING,
+          "task.resources.limits",
+          "",
+          "limits, which the restricted profile sets when you update the job");
+      request
+          .parameters()
+          .forEach(
+              (name, value) ->
+                  check.that(
+                      !RestrictedFields.readsNode(value),
+                      "job.parameters",
+                      name,
+                      "no placeholders for the node in the restricted profile"));
+      check.orThrow();
+    }
+  }
+
+  /** A service from before the profile can still be scaled down. */
+  private static boolean onlyShrinks(Request request) {
+    ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
+    ServiceSpec after = request.after(ServiceSpec.class).orElse(null);
+    return before != null
+        && after != null
+        && before.mode() instanceof ServiceMode.Replicated was
+        && after.mode() instanceof ServiceMode.Replicated wanted
+        && wanted.replicas() < was.replicas()
+        && before.withMode(wanted).equals(after);
+  }
+
+  private Check check(Request request, Record spec) {
+    Check check = new RestrictedFields(this, request, spec).check();
+    if (isolates && spec instanceof ServiceSpec service) {
+      check.that(
+          runsInContainers(request.state().nodes(), service),
+          Fault.Code.UNSUPPORTED,
+          "task.container.image",
+          service.task().container().image(),
+          "an image that a container engine runs: the restricted profile cannot isolate Java"
+              + " tasks, programs and processes, which have all rights of their node");
+    }
+    return check;
+  }
+
+  /** Tasks go to nodes that have registered their image, and else to those that pull images. */
+  private static boolean runsInContainers(List<Node> all, ServiceSpec spec) {
+    String image = ImageSupport.normalized(spec.task().container().image());
+    List<Node> described =
+        all.stream().filter(node -> !node.description().platform().os().isEmpty()).toList();
+    List<Node> allowed = described.stream().filter(spec.task().placement()::allows).toList();
+    boolean pulled = false;
+    for (Node node : allowed.isEmpty() ? described : allowed) {
+      Images images = node.description().images();
+      if (images == null || images.registered().contains(image)) {
+        return false;
+      }
+      pulled |= images.pulls();
+    }
+    return pulled;
+  }
+
+  private ServiceSpec completed(ServiceSpec spec) {
+    return spec.withTask(spec.task().withResources(limited(spec.task().resources())));
+  }
+
+  private ResourceRequirements limited(ResourceRequirements asked) {
+    Resources own = Objects.requireNonNullElse(asked.limits(), Resources.NONE);
+    Resources reserved = asked.reserved();
+    Resources all =
+        new Resources(
+            limit(own.nanoCpus(), limits.nanoCpus(), reserved.nanoCpus()),
+            limit(own.memoryBytes(), limits.memoryBytes(), reserved.memoryBytes()),
+            own.generic());
+    return new ResourceRequirements(
+            all.equals(own) ? asked.limits() : all,
+            asked.reservations(),
+            limit(asked.pidsLimit(), processes, 0))
+        .withSwap(asked.swapBytes(), asked.memorySwappiness());
+  }
+
+  private static long limit(long own, long usual, long reserved) {
+    return own > 0 || usual == 0 ? own : Math.max(usual, reserved);
+  }
+
+  @Override
+  public Restricted exceptDefaultScope() {
+    return new RestrictedProfile(false, opened, limits, processes, firstPort, lastPort, isolates);
+  }
+
+  @Override
+  public Restricted allowing(String... fields) {
+    Set<String> known = FieldRules.paths().keySet();
+    Set<String> more = new HashSet<>(opened);
+    Check check = Check.of("Admission.restricted");
+    for (String field : fields) {
+      check.that(
+          known.contains(field),
+          Fault.Code.UNKNOWN_REFERENCE,
+          "allowing",
+          field,
+          "the path of a field without indexes, such as ServiceSpec.task.logDriver");
+      more.add(field);
+    }
+    check.orThrow();
+    return new RestrictedProfile(
+        inDefaultScope, Set.copyOf(more), limits, processes, firstPort, lastPort, isolates);
+  }
+
+  @Override
+  public Restricted withLimits(Resources usual, long most) {
+    new ResourceRequirements(usual, null, most); // refuses what no task could have
+    return new RestrictedProfile(
+        inDefaultScope, opened, usual, most, firstPort, lastPort, isolates);
+  }
+
+  @Override
+  public Restricted withPorts(int first, int last) {
+    Check.of("Admission.restricted")
+        .that(
+            1 <= first && first <= last && last <= 65535,
+            "withPorts",
+            first + " to " + last,
+            "a range within 1 to 65535")
+        .orThrow();
+    return new RestrictedProfile(inDefaultScope, opened, limits, processes, first, last, isolates);
+  }
+
+  @Override
+  public Restricted onAnyRuntime() {
+    return new RestrictedProfile(
+        inDefaultScope, opened, limits, processes, firstPort, lastPort, false);
+  }
+}

@@ -1,0 +1,143 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Amounts;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a request with which a scope would have more of something than its quota allows, and more
+ * than before. It judges the request as a whole, and reads only that scope and the nodes.
+ */
+final class ScopeQuotas {
+  private final State state;
+  private final Scope scope;
+  private final List<Change> changes;
+  private final Check check = Check.of("quota");
+
+  private ScopeQuotas(State state, Scope scope, List<Change> changes) {
+    this.state = state;
+    this.scope = scope;
+    this.changes = changes;
+  }
+
+  /**
+   * @param whole all scopes, with or without the changes
+   */
+  static void check(State whole, List<Change> changes) {
+    changes.stream()
+        .collect(
+            Collectors.groupingBy(
+                change -> change.latest().scope(), LinkedHashMap::new, Collectors.toList()))
+        .forEach(
+            (name, own) -> {
+              Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
+              if (scope != null && !scope.quota().limits().isEmpty()) {
+                new ScopeQuotas(whole, scope, own).check();
+              }
+            });
+  }
+
+  private void check() {
+    for (Change change : changes) {
+      if (change.after() instanceof Service service && !service.isRemoved()) {
+        requireCountable((Service) change.before(), service);
+      }
+    }
+    Demand after = new Demand(state, members(Change::after));
+    Map<Resource, Long> limits = scope.quota().limits();
+    if (limits.entrySet().stream().anyMatch(most -> after.of(most.getKey()) > most.getValue())) {
+      Demand before = new Demand(state, members(Change::before));
+      limits.forEach(
+          (resource, most) -> tell(resource, most, before.of(resource), after.of(resource)));
+    }
+    check.orThrow();
+  }
+
+  private void tell(Resource resource, long most, long before, long after) {
+    check.that(
+        after <= most || after <= before,
+        name(resource),
+        amount(resource, after),
+        "at most "
+            + amount(resource, most)
+            + ", the quota of scope "
+            + scope.name()
+            + ": it has "
+            + amount(resource, before)
+            + ", and the request adds "
+            + amount(resource, after - before));
+  }
+
+  /** What has no bound cannot be counted. A service from before the quota may stay as it is. */
+  private void requireCountable(@Nullable Service before, Service after) {
+    boolean grows = before == null || Demand.tasks(state, after) > Demand.tasks(state, before);
+    for (Resource resource : List.of(Resource.CPU, Resource.MEMORY, Resource.TASKS)) {
+      String lack = lack(after.spec(), resource);
+      boolean hadIt = before != null && lack(before.spec(), resource) != null;
+      if (scope.quota().limit(resource).isPresent() && lack != null && (grows || !hadIt)) {
+        check.that(
+            false,
+            Fault.Code.MISSING,
+            name(resource),
+            "",
+            lack
+                + " for service "
+                + after.name()
+                + ", because scope "
+                + scope.name()
+                + " has a quota of "
+                + amount(resource, scope.quota().limit(resource).getAsLong()));
+      }
+    }
+  }
+
+  private static @Nullable String lack(ServiceSpec spec, Resource resource) {
+    JobSchedule schedule = spec.effectiveJob().schedule();
+    if (schedule != null && schedule.concurrency() == JobSchedule.Concurrency.ALLOW) {
+      return "a schedule whose runs do not overlap";
+    }
+    return Demand.ofTask(spec, resource) == 0 ? "a " + name(resource) + " limit" : null;
+  }
+
+  /** The objects of the scope with one side of the changes. */
+  private Collection<StoreObject> members(Function<Change, @Nullable StoreObject> side) {
+    State own = state.in(scope.name());
+    Map<Id, StoreObject> members = new LinkedHashMap<>();
+    Stream.of(own.services(), own.networks(), own.secrets(), own.configs(), own.volumes())
+        .flatMap(List::stream)
+        .forEach(object -> members.put(object.id(), object));
+    changes.forEach(change -> members.compute(change.id(), (id, old) -> side.apply(change)));
+    return members.values();
+  }
+
+  private static String name(Resource resource) {
+    return resource.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static String amount(Resource resource, long amount) {
+    String plural = name(resource);
+    return switch (resource) {
+      case CPU -> Amounts.cpus(amount);
+      case MEMORY -> Amounts.bytes(amount) + " of memory";
+      default -> amount + " " + (amount == 1 ? plural.substring(0, plural.length() - 1) : plural);
+    };
+  }
+}
