@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -62,6 +63,8 @@ final class RuntimeOptions {
               + " ${DEFAULT-VALUE}).")
   private DataPlaneKind dataPlane = DataPlaneKind.USER_SPACE;
 
+  @Mixin private AdmissionOptions admission = new AdmissionOptions();
+
   /** Uses no Docker Engine, unless an option asks for containers. */
   void withoutEngineByDefault() {
     if (runtime == null && dataPlane == DataPlaneKind.USER_SPACE) {
@@ -85,6 +88,7 @@ final class RuntimeOptions {
   void applyTo(
       SwarmNodeBuilder builder, Path data, JvmImages images, @Nullable SwarmSocket socket) {
     builder.images(images);
+    admission.link().ifPresent(builder::admission);
     EngineAddress engine = engine(images);
     if (dataPlane == DataPlaneKind.KERNEL) {
       builder.runtime(kernelDocker(engine).pull(pull).swarmSocket(socket));

@@ -1,0 +1,59 @@
+package io.swarm4j.server;
+
+import io.swarm4j.Admission;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** Where a node applies the restricted profile. */
+final class AdmissionOptions {
+
+  private enum Reach {
+    NONE,
+    SCOPES,
+    ALL
+  }
+
+  @Option(
+      names = "--restricted",
+      paramLabel = "WHERE",
+      defaultValue = "scopes",
+      converter = ReachReader.class,
+      description =
+          "Where services get only what keeps them inside their containers, the same on all"
+              + " managers: scopes (those of tenants), all (the default scope, too), or none"
+              + " (default: ${DEFAULT-VALUE}).")
+  private Reach reach = Reach.SCOPES;
+
+  @Option(
+      names = "--restricted-allow",
+      paramLabel = "FIELD",
+      split = "\\s*,\\s*",
+      splitSynopsisLabel = ",",
+      description = "Fields that are open nevertheless, such as ServiceSpec.task.logDriver.")
+  private List<String> opened = List.of();
+
+  /** The link for the node's chain, if it needs one. */
+  Optional<Admission> link() {
+    Admission.Restricted profile = Admission.restricted().allowing(opened.toArray(String[]::new));
+    return switch (reach) {
+      case NONE -> Optional.empty();
+      case SCOPES -> Optional.of(profile.exceptDefaultScope());
+      case ALL -> Optional.of(profile);
+    };
+  }
+
+  private static final class ReachReader implements ITypeConverter<Reach> {
+    @Override
+    public Reach convert(String text) {
+      for (Reach reach : Reach.values()) {
+        if (reach.name().equalsIgnoreCase(text)) {
+          return reach;
+        }
+      }
+      throw new TypeConversionException("'" + text + "' is none of scopes, all, none");
+    }
+  }
+}
