@@ -33,7 +33,8 @@ class DocumentedCodeTest {
               "README.md",
               "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects"),
           Map.entry(
-              "docs/admission.md", "swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java"),
+              "docs/admission.md",
+              "swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java"),
           Map.entry("docs/availability.md", TESTS + "AvailabilityTest.java"),
           Map.entry("docs/callers.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/cluster.md", "examples/projects/cluster"),

@@ -58,12 +58,14 @@ public interface Admission {
 
     /**
      * What it is about: {@code service}, {@code job run}, {@code network}, {@code secret}, {@code
-     * config}, {@code volume}, {@code exec}, {@code node}, {@code cluster} or {@code scope}. Later
-     * versions may add kinds.
+     * config}, {@code volume}, {@code record}, {@code exec}, {@code node}, {@code cluster} or
+     * {@code scope}. Later versions may add kinds.
      */
     String kind();
 
-    /** The name of the object; for {@code exec} that of the task. */
+    /**
+     * The name of the object; for {@code exec} that of the task, for a record {@code kind/name}.
+     */
     String name();
 
     /**

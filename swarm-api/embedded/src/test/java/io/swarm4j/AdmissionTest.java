@@ -91,6 +91,7 @@ class AdmissionTest {
         new Entrance("rollback to a version", web, s -> s.services().rollbackTo("web", 1)),
         new Entrance("plan", web, s -> s.services().apply(s.services().plan(WEB))),
         new Entrance("stack", "service shop_db", s -> s.stacks().deployText(STACK, SHOP)),
+        new Entrance("transaction", web, s -> s.transact("id", tx -> tx.apply(WEB.withImage("c")))),
         new Entrance("rotation", web, s -> s.secrets().rotate(SecretSpec.of("key", "2"), LONG)));
   }
 
@@ -99,6 +100,8 @@ class AdmissionTest {
         serviceEntrances(),
         Stream.of(
             new Entrance("plan alone", "service new", s -> s.services().plan(NEW)),
+            new Entrance(
+                "record", "record app/a", s -> s.records("app", Records.Codec.TEXT).put("a", "1")),
             new Entrance("removal", "service web", s -> s.services().remove("web")),
             new Entrance("run", "job run job", s -> s.jobs().run("job", Map.of("DAY", "1"))),
             new Entrance("call", "job run job", s -> s.jobs().call("job", Map.of(), LONG)),
@@ -228,6 +231,14 @@ class AdmissionTest {
     assertThat(swarm.stacks().deployText(STACK, SHOP).unchanged()).hasSize(3);
     assertThat(swarm.networks().create(NetworkSpec.overlay("n")).spec().internal()).isTrue();
     assertThat(swarm.secrets().create(SecretSpec.of("s", "1")).spec().labels()).containsKey("a");
+    List<?> before = stored(swarm);
+    swarm.transact(
+        "again",
+        tx -> {
+          tx.apply(NetworkSpec.overlay("n"));
+          tx.apply(SecretSpec.of("s", "1"));
+        });
+    assertThat(swarm.secrets().list()).isEqualTo(before.get(2));
   }
 
   @Test

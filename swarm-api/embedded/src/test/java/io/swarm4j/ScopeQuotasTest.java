@@ -199,6 +199,25 @@ class ScopeQuotasTest {
   }
 
   @Test
+  void canariesAndTheJobsOfAReleaseCountWhileItIsHeld() {
+    Services acme = services(NONE.with(TASKS, 4));
+    acme.create(JOB.withJob(JobPolicy.builder().onRequest(true).build()));
+    ServiceSpec web = WEB.withReplicas(3);
+    acme.create(web);
+    converge(acme, "web");
+    UpdatePolicy policy = UpdatePolicy.DEFAULT;
+    ServiceSpec next = web.withImage("b");
+
+    refused(() -> acme.apply(next.withUpdate(policy.withCanaries(3))), "'5 tasks'");
+    refused(() -> acme.apply(next.withUpdate(policy.withBefore(List.of("job")))), "'5 tasks'");
+    acme.apply(next.withUpdate(policy.withCanaries(2)));
+    refused(() -> acme.create(DB), "'5 tasks'");
+    acme.promote("web");
+    converge(acme, "web");
+    assertThat(acme.create(DB).name()).isEqualTo("db");
+  }
+
+  @Test
   void tasksOfTheOldReleaseCountUntilTheyAreReplaced() {
     Services acme = services(NONE.withMemory(1L << 30));
     ServiceSpec slow = WEB.withUpdate(UpdatePolicy.builder().delay(Duration.ofMinutes(1)).build());

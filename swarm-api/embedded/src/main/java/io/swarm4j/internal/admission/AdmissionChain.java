@@ -1,16 +1,17 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.Host;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.scheduler.ClusterVolumes;
@@ -144,7 +145,8 @@ public final class AdmissionChain implements AutoCloseable {
     int start = whole.size();
     T result = request.get();
     if (whole.journal().subList(start, whole.size()).stream()
-        .anyMatch(change -> !change.latest().scope().isEmpty())) {
+        .map(Change::latest)
+        .anyMatch(object -> !object.scope().isEmpty() && !(object instanceof StoredRecord))) {
       ScopeQuotas.check(whole, Review.changesSince(whole, start));
     }
     return result;
@@ -205,7 +207,7 @@ public final class AdmissionChain implements AutoCloseable {
       StoreTransaction.Savepoint start = links.areBuiltIn() ? whole.savepoint() : null;
       for (int reviews = 0; ; reviews++) {
         try {
-          return new Review(caller, verdicts)
+          return new Review(caller, verdicts, !links.areBuiltIn())
               .run(whole, () -> request.apply(tx), AdmissionChain.this::recheck);
         } catch (Review.Pending pending) {
           if (start == null) {

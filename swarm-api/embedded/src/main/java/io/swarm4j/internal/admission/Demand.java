@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Config;
+import io.swarm4j.model.Hold;
 import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Mount;
@@ -17,6 +18,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
 import java.util.Collection;
@@ -25,6 +27,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,8 +48,16 @@ final class Demand {
   /** By service, how many volumes it asks for whose names have placeholders. */
   private final Map<String, Long> slotVolumes = new HashMap<>();
 
+  /** The jobs that held releases are about to run, in lower case. */
+  private final Set<String> expectedJobs = new HashSet<>();
+
   Demand(State whole, Collection<StoreObject> objects) {
     this.state = whole;
+    for (StoreObject object : objects) {
+      if (object instanceof Service service && !service.isRemoved()) {
+        expectJobsOf(service);
+      }
+    }
     for (StoreObject object : objects) {
       if (object instanceof Service service && !service.isRemoved()) {
         add(service);
@@ -85,9 +96,21 @@ final class Demand {
     amounts.merge(resource, amount, Demand::sum);
   }
 
+  private void expectJobsOf(Service service) {
+    Hold hold = service.hold();
+    if (hold != null && hold.stage() == Hold.Stage.JOBS) {
+      service.spec().effectiveUpdate().before().stream()
+          .flatMap(name -> ReleaseLabels.jobNames(service.spec(), name).stream())
+          .forEach(name -> expectedJobs.add(name.toLowerCase(Locale.ROOT)));
+    }
+  }
+
   private void add(Service service) {
     ServiceSpec spec = service.spec();
-    long tasks = tasks(state, service);
+    boolean expected = expectedJobs.contains(service.name().toLowerCase(Locale.ROOT));
+    long tasks = Math.max(tasks(state, service), expected ? slots(state, spec) : 0);
+    Hold hold = service.hold();
+    ServiceSpec stable = hold == null ? null : service.specAt(hold.stableVersion());
     List<ServiceSpec> running =
         state.tasksOf(service.id()).stream()
             .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
@@ -103,6 +126,11 @@ final class Demand {
               .limit(tasks) // the others are about to end
               .reduce(0L, Demand::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
+      if (stable != null) { // all but the canaries run it, and an abort returns to it
+        long slots = Math.max(slots(state, spec), slots(state, stable));
+        long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));
+        back = Math.max(back, sum(product(slots, ofTask(stable, resource)), canaries));
+      }
       add(resource, Math.max(wanted, Math.max(present, back)));
     }
     add(Resource.SERVICES, 1);
@@ -153,7 +181,12 @@ final class Demand {
     // One extra task is free, so that a scope at its quota can still update without a gap.
     long extra =
         Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
-    return slots + Math.max(0, extra - 1);
+    return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);
+  }
+
+  private static long canaries(State whole, Service service) {
+    ServiceSpec spec = service.spec();
+    return service.hold() == null ? 0 : spec.effectiveUpdate().canariesOf((int) slots(whole, spec));
   }
 
   private static long extra(UpdatePolicy policy, long slots) {

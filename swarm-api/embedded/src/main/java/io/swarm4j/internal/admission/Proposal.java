@@ -14,6 +14,7 @@ import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Volume;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.store.Change;
@@ -39,7 +40,6 @@ record Proposal(
     @Nullable Object before,
     @Nullable Object after) {
   static final String SERVICE = "service";
-  static final String NETWORK = "network";
   static final String JOB_RUN = "job run";
 
   /** What a job run is given. */
@@ -51,13 +51,15 @@ record Proposal(
       if (object instanceof Service service && !service.isRemoved()) {
         return new Specified(SERVICE, service.name(), service.spec());
       } else if (object instanceof Network network) {
-        return new Specified(NETWORK, network.name(), network.spec());
+        return new Specified("network", network.name(), network.spec());
       } else if (object instanceof Secret secret) {
         return new Specified("secret", secret.spec().name(), secret.spec());
       } else if (object instanceof Config config) {
         return new Specified("config", config.spec().name(), config.spec());
       } else if (object instanceof Volume volume) {
         return new Specified("volume", volume.name(), volume.id());
+      } else if (object instanceof StoredRecord record && !record.isReserved()) {
+        return new Specified("record", record.kind() + "/" + record.name(), record.value());
       } else if (object instanceof Node node) {
         return new Specified("node", node.hostname(), node.spec());
       } else if (object instanceof Scope scope && !scope.isRemoved()) {

@@ -107,6 +107,7 @@ final class RestrictedFields {
         .open(ServiceMode.ReplicatedJob.class, "maxConcurrent totalCompletions")
         .open(UpdatePolicy.class, "parallelism delay failureAction monitor maxFailureRatio")
         .open(UpdatePolicy.class, "order progressDeadline whilePaused")
+        .open(UpdatePolicy.class, "before canaries canaryShare promoteAfter approval")
         .open(DisconnectPolicy.ReplaceAfter.class, "after onReturn")
         .open(DisconnectPolicy.StopAfter.class, "after")
         .open(DisconnectPolicy.Fence.class, "after")

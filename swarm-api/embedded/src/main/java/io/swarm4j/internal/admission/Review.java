@@ -1,10 +1,10 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Id;
-import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.Change;
@@ -33,6 +33,7 @@ public final class Review {
   private static final ThreadLocal<Review> CURRENT = new ThreadLocal<>();
 
   private final String caller;
+  private final boolean ofRecords;
   private final Map<Proposal, Proposal> verdicts;
   private final Set<Proposal> open = new LinkedHashSet<>();
 
@@ -52,7 +53,11 @@ public final class Review {
     }
   }
 
-  Review(String caller, Map<Proposal, Proposal> verdicts) {
+  /**
+   * @param ofRecords whether any link looks at records
+   */
+  Review(String caller, Map<Proposal, Proposal> verdicts, boolean ofRecords) {
+    this.ofRecords = ofRecords;
     this.caller = caller;
     this.verdicts = verdicts;
   }
@@ -83,21 +88,24 @@ public final class Review {
     return spec;
   }
 
-  /** Whether the links would make a network's spec of the one that is asked for. */
-  public static boolean wouldBecome(State state, NetworkSpec wanted, NetworkSpec present) {
+  /**
+   * Whether a network, secret or config is what a request for it would store: that has its spec, or
+   * the links would make that spec of it.
+   */
+  public static boolean wouldBecome(Object wanted, StoreObject present) {
     Review review = CURRENT.get();
-    if (review == null) {
-      return false;
+    Proposal stored =
+        Proposal.of(review == null ? "" : review.caller, new Change(null, present)).get(0);
+    Proposal asked = stored.with(wanted);
+    if (review == null || asked.equals(stored)) {
+      return asked.equals(stored);
     }
-    Proposal asked =
-        new Proposal(
-            review.caller, state.confinedTo(), Proposal.NETWORK, wanted.name(), null, wanted);
     Proposal verdict = review.verdicts.get(asked);
     if (verdict == null) {
       review.open.add(asked);
       return true; // for this run, which is dropped
     }
-    return present.equals(verdict.after());
+    return stored.equals(verdict);
   }
 
   /**
@@ -117,6 +125,9 @@ public final class Review {
     }
     List<Change> changed = new ArrayList<>();
     for (Change change : changesSince(tx, start)) {
+      if (change.latest() instanceof StoredRecord && !ofRecords) {
+        continue;
+      }
       for (Proposal proposal : Proposal.of(caller, change)) {
         Proposal verdict = taken.contains(proposal) ? proposal : verdicts.get(proposal);
         if (verdict == null) {

@@ -44,11 +44,6 @@ public final class ConfigsApi extends VersionedApi<Config, ConfigSpec> implement
   }
 
   @Override
-  ConfigSpec specOf(Config config) {
-    return config.spec();
-  }
-
-  @Override
   Config make(ConfigSpec spec, int version, Ids ids) {
     return new Config(ids.config(), Meta.NEW, spec, version);
   }

@@ -6,6 +6,7 @@ import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.internal.admission.Review;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
@@ -53,7 +54,7 @@ public record NetworksApi(Host host) implements Networks {
   /** Creates a network, unless it exists with this spec. */
   void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
     Network present = tx.networkNamed(spec.name());
-    if (present == null || !present.spec().equals(spec)) {
+    if (present == null || !Review.wouldBecome(spec, present)) {
       create(tx, spec, id);
     }
   }

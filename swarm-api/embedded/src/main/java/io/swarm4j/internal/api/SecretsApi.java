@@ -44,11 +44,6 @@ public final class SecretsApi extends VersionedApi<Secret, SecretSpec> implement
   }
 
   @Override
-  SecretSpec specOf(Secret secret) {
-    return secret.spec();
-  }
-
-  @Override
   Secret make(SecretSpec spec, int version, Ids ids) {
     return new Secret(ids.secret(), Meta.NEW, spec, version);
   }

@@ -161,9 +161,7 @@ final class StackDeployment {
       }
       Check.of("NetworkSpec")
           .that(
-              otherSubnet
-                  || present.spec().equals(wanted)
-                  || Review.wouldBecome(tx, spec, present.spec()),
+              otherSubnet || present.spec().equals(wanted) || Review.wouldBecome(spec, present),
               Fault.Code.UNSUPPORTED,
               "",
               spec,

@@ -3,6 +3,7 @@ package io.swarm4j.internal.api;
 import io.swarm4j.Rotation;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.Review;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.NotFoundException;
@@ -51,8 +52,6 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   /** A new version. */
   abstract T make(S spec, int version, Ids ids);
 
-  abstract S specOf(T object);
-
   /** The spec with the label of a stack: a new version stays with the owner of its name. */
   abstract S inStack(S spec, @Nullable String stack);
 
@@ -85,7 +84,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   void apply(Transaction tx, S spec, Ids ids) {
     T last = latest(tx, nameOf(spec));
     S wanted = last == null ? spec : inStack(spec, StackOwnership.of(last));
-    if (last == null || !specOf(last).equals(wanted)) {
+    if (last == null || !Review.wouldBecome(wanted, last)) {
       put(tx, wanted, last, ids);
     }
   }
