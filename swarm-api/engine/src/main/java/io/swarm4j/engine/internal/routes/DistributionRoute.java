@@ -1,5 +1,6 @@
 package io.swarm4j.engine.internal.routes;
 
+import io.swarm4j.model.Scope;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.ImageResolver;
@@ -67,7 +68,7 @@ record DistributionRoute(Access access) {
   private List<String> storedLogins(String image) {
     return ServiceLogins.of(
         image,
-        access.local().knownView().services().stream()
+        access.local().knownView().in(Scope.DEFAULT).services().stream()
             .filter(service -> !service.isRemoved())
             .map(Service::spec)
             .toList());
