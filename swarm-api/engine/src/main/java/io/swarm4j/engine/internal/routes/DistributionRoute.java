@@ -1,6 +1,5 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.model.Scope;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.ImageResolver;
@@ -14,6 +13,7 @@ import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.UnavailableException;
 import java.util.List;
