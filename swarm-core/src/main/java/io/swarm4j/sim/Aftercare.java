@@ -2,10 +2,13 @@ package io.swarm4j.sim;
 
 import io.swarm4j.agent.ImageNames;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
@@ -27,9 +30,26 @@ final class Aftercare {
       if (waits(cluster, service)) {
         UnaryOperator<ServiceSpec> change =
             canNotStay(cluster, service) ? Scenarios.image(MENDED) : UnaryOperator.identity();
-        Users.update(cluster, service.name(), change);
+        if (service.spec().effectiveUpdate().holdsReleases()) {
+          cluster.submit(tx -> release(tx, service.id(), change));
+        } else {
+          Users.update(cluster, service.name(), change);
+        }
       }
     }
+  }
+
+  /** A release that is held needs jobs that can complete, and its promotion. */
+  private static Service release(Transaction tx, ServiceId id, UnaryOperator<ServiceSpec> change) {
+    Service service = Objects.requireNonNull(tx.service(id));
+    for (String name : service.spec().effectiveUpdate().before()) {
+      Service job = tx.serviceNamed(name);
+      if (job != null) {
+        ServiceWrites.update(tx, job, job.spec().withImage(ReleasesStory.JOB + ":0"));
+      }
+    }
+    Service changed = ServiceWrites.update(tx, service, change.apply(service.spec()));
+    return changed.hold() == null ? changed : ServiceWrites.promote(tx, changed);
   }
 
   /** What is still on its way, where no service may wait for its users any more. */

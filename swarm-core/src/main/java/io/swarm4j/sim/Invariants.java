@@ -27,7 +27,8 @@ public final class Invariants {
         new SlotsReturnToTheirData(),
         new AttemptsAreCrashes(),
         new ScalingDownSparesTheHealthy(),
-        new RollbacksLeadToWhatWorked());
+        new RollbacksLeadToWhatWorked(),
+        new HeldReleasesAreWhole());
   }
 
   /**

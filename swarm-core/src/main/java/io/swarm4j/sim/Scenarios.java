@@ -54,6 +54,7 @@ public final class Scenarios {
         convergence(),
         ClusterStory.scenario(),
         TransactionsStory.scenario(),
+        releases(),
         forwarded(anything()),
         forwarded(operations()));
   }
@@ -375,6 +376,15 @@ public final class Scenarios {
         "releases good and bad, scaling, rollbacks, drains and removals, one during the other",
         swarm -> OperationsStory.images(realistic().apply(swarm)),
         (plan, chance) -> new OperationsStory(plan, chance).write());
+  }
+
+  /** Releases that are held. */
+  static Scenario releases() {
+    return new Scenario(
+        "releases",
+        "releases wait for jobs, canaries and promotion, while leaders and nodes are lost",
+        swarm -> ReleasesStory.images(realistic().apply(swarm)),
+        (plan, chance) -> new ReleasesStory(plan, chance).write());
   }
 
   /** Services that keep data on their nodes. */

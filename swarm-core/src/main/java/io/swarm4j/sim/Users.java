@@ -21,6 +21,7 @@ import io.swarm4j.store.VersionedNames;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -40,7 +41,7 @@ public final class Users {
         tx -> {
           if (tx.serviceNamed(spec.name()) == null) {
             requirePayloads(tx, spec);
-            tx.put(Service.create(cluster.ids().service(), spec));
+            ServiceWrites.create(tx, cluster.ids().service(), spec);
           }
         });
   }
@@ -138,6 +139,32 @@ public final class Users {
           if (service != null && service.previousSpec() != null) {
             requirePayloads(tx, service.previousSpec());
             ServiceWrites.rollback(tx, service, service.previousVersion());
+          }
+        });
+  }
+
+  /** Promotes the release that a service holds. */
+  static void promote(SimulatedCluster cluster, String name) {
+    decide(cluster, "promote", name, ServiceWrites::promote);
+  }
+
+  /** Aborts the release that a service holds. */
+  static void abort(SimulatedCluster cluster, String name) {
+    decide(cluster, "abort", name, ServiceWrites::abort);
+  }
+
+  private static void decide(
+      SimulatedCluster cluster,
+      String verb,
+      String name,
+      BiConsumer<Transaction, Service> decision) {
+    request(
+        cluster,
+        verb + " the release of " + name,
+        tx -> {
+          Service service = tx.serviceNamed(name);
+          if (service != null) {
+            decision.accept(tx, service);
           }
         });
   }
