@@ -233,6 +233,38 @@ class UserSpaceTrafficTest {
   }
 
   @Test
+  void canariesGetTheirShareOfEachKindOfConnection() throws IOException {
+    Services services = swarm.services();
+    ServiceSpec web =
+        attached("web", "name")
+            .withReplicas(2)
+            .withLabels(Map.of("swarm4j.lb.algorithm", "least-connections"))
+            .withEndpoint(publish(PortSpec.ingress(6001, PORT)));
+    UpdatePolicy policy = web.effectiveUpdate().withCanaries(1);
+    run(web);
+    for (int share : List.of(0, 10, 100)) {
+      services.apply(web.withEnv("RELEASE", "2").withUpdate(policy.withCanaryShare(share)));
+      assertThat(services.await("web", LONG)).matches(Convergence::isHeld);
+      List<String> virtual = new ArrayList<>();
+      List<String> published = new ArrayList<>();
+      List<String> connected = new ArrayList<>();
+      for (int i = 0; i < 100; i++) {
+        virtual.add(fromInside("web"));
+        published.add(ask(swarm.nodeAddresses().get("m1"), 6001, ""));
+        try (Socket socket = services.connect("web", PORT)) {
+          connected.add(new String(socket.getInputStream().readAllBytes(), UTF_8));
+        }
+      }
+      for (List<String> answers : List.of(virtual, published, connected)) {
+        assertThat(answers).allMatch(name -> name.startsWith("web."));
+        assertThat(answers).filteredOn(name -> name.startsWith("web.3")).hasSize(share);
+      }
+      assertThat(fromInside("canary.web")).startsWith("web.3");
+      assertThat(fromInside("addresses tasks.web").split(",", -1)).hasSize(share == 0 ? 2 : 3);
+    }
+  }
+
+  @Test
   @Feature({"K06", "K07", "K09", "K13"})
   void aTaskReachesAnotherServiceByNameAcrossNodes() throws IOException {
     run(attached("customer", "name").withReplicas(3));

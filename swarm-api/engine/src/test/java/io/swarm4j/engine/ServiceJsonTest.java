@@ -72,6 +72,27 @@ class ServiceJsonTest {
       """;
 
   @Test
+  void labelsHoldAReleaseAndTheStatusSaysSo() throws Exception {
+    String spec =
+        """
+        {"Name":"web","TaskTemplate":{"ContainerSpec":{"Image":"app:latest","Env":["V=1"]}},
+         "Mode":{"Replicated":{"Replicas":0}},
+         "Labels":{"swarm4j.update.canaries":"all","swarm4j.update.canary-share":"0%"}}
+        """;
+    assertThat(fixture.post("/v1.51/services/create", spec.replace("0%", "200%")).json().toString())
+        .contains("swarm4j.update.canary-share", "200%", "a percentage from 0 to 100");
+    assertThat(fixture.post("/v1.51/services/create", spec).status()).isEqualTo(201);
+    long version = fixture.get("/services/web").json().at("/Version/Index").asLong();
+    assertThat(fixture.post("/v1.51/services/web/update?version=" + version, spec.replace("V=1", "V=2")).status()).isEqualTo(200);
+
+    var held = fixture.get("/services/web").json();
+    assertThat(held.at("/Spec/Labels").toString())
+        .isEqualTo("{\"swarm4j.update.canaries\":\"all\",\"swarm4j.update.canary-share\":\"0%\"}");
+    assertThat(held.at("/UpdateStatus/State").asText()).isEqualTo("paused");
+    assertThat(held.at("/UpdateStatus/Message").asText()).contains("swarm4j promote web");
+  }
+
+  @Test
   void allThatIsWrongWithAServiceIsToldAtOnce() throws Exception {
     var refused =
         fixture.post(

@@ -1,5 +1,7 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.model.internal.TrafficShares;
+import io.swarm4j.model.TaskId;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.model.Check;
@@ -26,6 +28,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ServiceConnections {
   private static final int HIGHEST_PORT = 65_535;
   private static final int MOST_ATTEMPTS = 5;
+
+  /** A prime, so that its multiples reach each position of a round once. */
+  private static final int STRIDE = 10_037;
 
   /** How long a task may take to accept while another one is left to try. */
   private static final Duration ATTEMPT = Duration.ofSeconds(3);
@@ -84,6 +89,8 @@ final class ServiceConnections {
             view.tasksOf(service.id()).stream()
                 .filter(task -> task.status().isReady() && task.isDesiredAlive())
                 .toList());
+    Map<TaskId, Integer> weights = TrafficShares.weights(service, ready);
+    ready.removeIf(task -> !weights.containsKey(task.id()));
     if (ready.isEmpty()) {
       return ready;
     }
@@ -91,7 +98,18 @@ final class ServiceConnections {
     if (turn == 1) {
       turns.keySet().removeIf(id -> Confinement.whole(view).service(id) == null);
     }
-    Collections.rotate(ready, (int) -(turn % ready.size()));
+    Collections.rotate(ready, -indexOf(turn, List.copyOf(weights.values())));
     return ready.subList(0, Math.min(ready.size(), MOST_ATTEMPTS));
+  }
+
+  /** Whose turn it is; each has as many turns in a round as its weight says, spread over it. */
+  private static int indexOf(long turn, List<Integer> weights) {
+    long round = weights.stream().mapToLong(Integer::longValue).sum();
+    long position = (turn % round) * (round == weights.size() ? 1 : STRIDE) % round;
+    int index = 0;
+    while (position >= weights.get(index)) {
+      position -= weights.get(index++);
+    }
+    return index;
   }
 }

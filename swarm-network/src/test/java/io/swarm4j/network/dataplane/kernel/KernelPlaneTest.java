@@ -171,6 +171,28 @@ class KernelPlaneTest {
   }
 
   @Test
+  void weightedEntriesDrawTheirEndpoints() throws Exception {
+    serve(2, A, B);
+    KernelConfig usual = config(3, 0, List.of(A, B));
+    List<Integer> weights = List.of(50, 50);
+    List<Target> targets = usual.published().get(0).targets();
+    apply(
+        0,
+        usual
+            .withPublished(List.of(new PublishedPort(null, Protocol.TCP, 8080, targets, weights), new PublishedPort(null, Protocol.UDP, 8080, targets, weights)))
+            .withTasks(List.of(new LocalTask(A.toString(), hosts.namespace("a"), List.of(new VirtualService(VIP, List.of(A, B), weights))))));
+
+    // By turns, the first 50 would all go to one task; by chance, these do once in 2^39 runs.
+    assertThat(hosts.answers("a", VIP, 80, 40)).containsExactly("a", "b");
+    assertThat(hosts.answers("ext", "10.77.0.1", 8080, 40)).containsExactly("a", "b");
+    assertThat(diagnose(0, false)).isEmpty();
+
+    serve(4, B);
+    assertThat(hosts.answers("ext", "10.77.0.1", 8080, 2)).containsExactly("b");
+    assertThat(diagnose(0, false)).isEmpty();
+  }
+
+  @Test
   void anOverlayWithIpv6CarriesBothFamiliesAndOneThatLosesItNoMore() throws Exception {
     serve(2, A, B);
     applyBoth(3, true);
