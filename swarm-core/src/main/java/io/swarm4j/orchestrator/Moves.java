@@ -389,7 +389,9 @@ final class Moves {
   private Task begin(Transaction tx, Service present, Task task, Departure departure) {
     Service service = ServiceWrites.forSuccessorOf(tx, present, task);
     UpdateOrder order = // the stable release of a hold may be fenced though the present one is not
- service.spec().isFenced() ? UpdateOrder.STOP_FIRST : present.spec().effectiveUpdate().order();
+        service.spec().isFenced()
+            ? UpdateOrder.STOP_FIRST
+            : present.spec().effectiveUpdate().order();
     return restarts.succeed(
         tx, service, List.of(task), departure.from(task, order), departure.to());
   }

@@ -37,7 +37,7 @@ final class Releases {
   /** The docker CLI deploys a stack service by service: a job's new spec may be yet to come. */
   private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
 
-  /** No canary is promoted sooner, so that code which fails on its first line replaces nothing. */
+  /** No canary is promoted or offered sooner: its code may fail on the first line. */
   private static final Duration LEAST_HEALTHY = Duration.ofSeconds(1);
 
   private final Control control;
@@ -172,6 +172,10 @@ final class Releases {
                 + " ready and ";
     boolean gated = !hold.promoted() && (policy.canaries() > 0 || policy.approval());
     Duration healthy = gated ? policy.promoteAfter() : Duration.ZERO;
+    if (healthy == null && !ready.isEmpty() && !isDue(service, hold.since().plus(LEAST_HEALTHY))) {
+      enter(tx, service, Stage.READY, State.UPDATING, "waits for its canaries to keep running");
+      return;
+    }
     if (healthy == null) {
       enter(
           tx,

@@ -83,7 +83,11 @@ class ServiceJsonTest {
         .contains("swarm4j.update.canary-share", "200%", "a percentage from 0 to 100");
     assertThat(fixture.post("/v1.51/services/create", spec).status()).isEqualTo(201);
     long version = fixture.get("/services/web").json().at("/Version/Index").asLong();
-    assertThat(fixture.post("/v1.51/services/web/update?version=" + version, spec.replace("V=1", "V=2")).status()).isEqualTo(200);
+    assertThat(
+            fixture
+                .post("/v1.51/services/web/update?version=" + version, spec.replace("V=1", "V=2"))
+                .status())
+        .isEqualTo(200);
 
     var held = fixture.get("/services/web").json();
     assertThat(held.at("/Spec/Labels").toString())

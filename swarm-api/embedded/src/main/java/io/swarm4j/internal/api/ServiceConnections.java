@@ -1,7 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.model.internal.TrafficShares;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.model.Check;
@@ -9,6 +7,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.internal.TrafficShares;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;

@@ -283,7 +283,10 @@ public final class HistoryWords {
         before == null ? null : before.stage(),
         after == null ? null : after.stage());
     String message = is.updateStatus() == null ? "" : is.updateStatus().message();
-    if (after == null) {
+    if (after == null && before != null && before.stableVersion() == 0) {
+      return entry(
+          is, Kind.CHANGED, fields, "has run the jobs before its first tasks", "", "orchestrator");
+    } else if (after == null) {
       boolean byHand =
           was.updateStatus() != null && was.updateStatus().state() == UpdateStatus.State.PAUSED;
       return entry(

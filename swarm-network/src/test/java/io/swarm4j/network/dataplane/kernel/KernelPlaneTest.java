@@ -179,8 +179,16 @@ class KernelPlaneTest {
     apply(
         0,
         usual
-            .withPublished(List.of(new PublishedPort(null, Protocol.TCP, 8080, targets, weights), new PublishedPort(null, Protocol.UDP, 8080, targets, weights)))
-            .withTasks(List.of(new LocalTask(A.toString(), hosts.namespace("a"), List.of(new VirtualService(VIP, List.of(A, B), weights))))));
+            .withPublished(
+                List.of(
+                    new PublishedPort(null, Protocol.TCP, 8080, targets, weights),
+                    new PublishedPort(null, Protocol.UDP, 8080, targets, weights)))
+            .withTasks(
+                List.of(
+                    new LocalTask(
+                        A.toString(),
+                        hosts.namespace("a"),
+                        List.of(new VirtualService(VIP, List.of(A, B), weights))))));
 
     // By turns, the first 50 would all go to one task; by chance, these do once in 2^39 runs.
     assertThat(hosts.answers("a", VIP, 80, 40)).containsExactly("a", "b");

@@ -46,9 +46,15 @@ class NatTableTest {
   @Test
   void anEntryWithWeightsHasItsShareOfTheSlotsAndNoCounterInCommonWithOthers() {
     List<Ip> tasks = List.of(Ip.parse("10.0.0.3"), Ip.parse("10.0.0.4"), Ip.parse("10.0.0.5"));
-    NatTable table = NatTable.ofTask(Family.V4, List.of(new VirtualService(Ip.parse("10.0.0.2"), tasks, List.of(45, 45, 10))));
+    NatTable table =
+        NatTable.ofTask(
+            Family.V4,
+            List.of(new VirtualService(Ip.parse("10.0.0.2"), tasks, List.of(45, 45, 10))));
 
-    assertThat(table.elements().get("vip100random").values()).hasSize(100).filteredOn("10.0.0.5"::equals).hasSize(10);
+    assertThat(table.elements().get("vip100random").values())
+        .hasSize(100)
+        .filteredOn("10.0.0.5"::equals)
+        .hasSize(10);
     assertThat(table.create(false)).anyMatch(command -> command.contains("numgen random mod 100 "));
   }
 
