@@ -4,6 +4,9 @@ import static io.swarm4j.Records.Codec.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.swarm4j.sim.SimulatedRuntime;
+import io.swarm4j.time.VirtualTime;
+import java.util.Map;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ScopeQuota;
@@ -73,6 +76,41 @@ class ControllersTest {
     sim.pass(SECOND);
     assertThat(calls).containsOnly("shop");
     assertThat(swarm.history().ofService("wiki").get(0).actor()).isEqualTo("controller app");
+  }
+
+  @Test
+  void aControllerRestsAlsoWhenAdmissionChangesWhatItApplies() {
+    Map<String, String> labels = Map.of("checked", "yes");
+    Admission labelling =
+        request -> {
+          request.change(ServiceSpec.class, spec -> spec.withLabels(labels));
+          request.change(NetworkSpec.class, spec -> spec.withLabels(labels));
+          request.change(SecretSpec.class, spec -> spec.withLabels(labels));
+          request.change(ConfigSpec.class, spec -> spec.withLabels(labels));
+        };
+    VirtualTime time = new VirtualTime(1);
+    time.limitActivity(100_000);
+    try (Swarm admitting = Swarm.builder().time(time).network(false).runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance())).admission(labelling).start()) {
+      Records<String> records = admitting.records("app", TEXT);
+      admitting.control(
+          records,
+          (name, tx) -> {
+            calls.add(name);
+            tx.apply(NetworkSpec.overlay(name)).ownedBy(records, name);
+            tx.apply(SecretSpec.of(name, "1")).ownedBy(records, name);
+            tx.apply(ConfigSpec.of(name, "1")).ownedBy(records, name);
+            tx.apply(ServiceSpec.of(name, "web").withReplicas(0)).ownedBy(records, name);
+            tx.put(records, name, tx.service(name).orElseThrow().name());
+          });
+      records.put("shop", "1");
+      time.advance(Duration.ofMinutes(1));
+
+      assertThat(calls).hasSizeLessThan(5);
+      assertThat(admitting.services().get("shop").spec().labels()).isEqualTo(labels);
+      assertThat(admitting.secrets().list()).hasSize(1);
+      assertThat(admitting.configs().list()).hasSize(1);
+
+    }
   }
 
   @Test

@@ -28,7 +28,9 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     NETWORKS,
     SECRETS,
     CONFIGS,
-    VOLUMES
+    VOLUMES,
+    @SinceLevel(3)
+    RECORDS
   }
 
   public ScopeQuota {

@@ -30,7 +30,7 @@ final class ScopeCommand {
         split = ",",
         description =
             "Limits such as cpu=2,memory=4g,tasks=20; also services, ports, networks, secrets,"
-                + " configs and volumes. The amount `unlimited` lifts one.")
+                + " configs, volumes and records. The amount `unlimited` lifts one.")
     private List<String> quota = new ArrayList<>();
 
     String query() {

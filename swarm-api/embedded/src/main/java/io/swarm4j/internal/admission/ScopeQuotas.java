@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -43,6 +44,7 @@ final class ScopeQuotas {
    */
   static void check(State whole, List<Change> changes) {
     changes.stream()
+        .filter(change -> !(change.latest() instanceof StoredRecord)) // see RecordLimits
         .collect(
             Collectors.groupingBy(
                 change -> change.latest().scope(), LinkedHashMap::new, Collectors.toList()))

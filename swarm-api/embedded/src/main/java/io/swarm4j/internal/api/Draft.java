@@ -193,6 +193,12 @@ final class Draft {
     return premises;
   }
 
+  /** Whether a step runs for a read, and not for the commit. */
+  @SuppressWarnings("ReferenceEquality") // this very transaction
+  boolean isPreview(Transaction tx) {
+    return preview != null && Confinement.whole(tx) == preview.copy;
+  }
+
   /** The writes on a private copy of the snapshot, made only when a read needs them. */
   private final class Preview {
     private final StoreTransaction copy =

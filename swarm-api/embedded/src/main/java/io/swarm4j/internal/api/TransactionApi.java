@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.model.NetworkId;
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.Premise;
@@ -146,7 +147,13 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
         key(Premise.Type.NETWORK, spec.name()),
         NetworkSpec.class,
         spec,
-        (tx, ids, pins) -> new NetworksApi(host).apply(tx, spec, ids.network()));
+        (tx, ids, pins) -> {
+          NetworkId id = ids.network();
+          // Only the commit knows what admission makes of the spec.
+          if (!draft.isPreview(tx) || tx.networkNamed(spec.name()) == null) {
+            new NetworksApi(host).apply(tx, spec, id);
+          }
+        });
   }
 
   @Override
