@@ -4,19 +4,19 @@ import static io.swarm4j.Records.Codec.TEXT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.swarm4j.sim.SimulatedRuntime;
-import io.swarm4j.time.VirtualTime;
-import java.util.Map;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.sim.InjectedFault;
+import io.swarm4j.sim.SimulatedRuntime;
+import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -90,7 +90,13 @@ class ControllersTest {
         };
     VirtualTime time = new VirtualTime(1);
     time.limitActivity(100_000);
-    try (Swarm admitting = Swarm.builder().time(time).network(false).runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance())).admission(labelling).start()) {
+    try (Swarm admitting =
+        Swarm.builder()
+            .time(time)
+            .network(false)
+            .runtime((node, unused, loop) -> SimulatedRuntime.instant(loop, time.newChance()))
+            .admission(labelling)
+            .start()) {
       Records<String> records = admitting.records("app", TEXT);
       admitting.control(
           records,
@@ -109,7 +115,6 @@ class ControllersTest {
       assertThat(admitting.services().get("shop").spec().labels()).isEqualTo(labels);
       assertThat(admitting.secrets().list()).hasSize(1);
       assertThat(admitting.configs().list()).hasSize(1);
-
     }
   }
 

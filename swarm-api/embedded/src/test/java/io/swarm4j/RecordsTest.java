@@ -142,11 +142,13 @@ class RecordsTest {
 
   @Test
   void aQuotaCountsRecordsButNotRequestIds() {
-    Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE.with(ScopeQuota.Resource.RECORDS, 2));
+    Swarm acme =
+        swarm.scopes().create("acme", ScopeQuota.NONE.with(ScopeQuota.Resource.RECORDS, 2));
     Records<String> own = acme.records("app", TEXT);
     acme.transact("r1", tx -> tx.put(own, "a", "1"));
 
-    assertThatThrownBy(() -> acme.transact("r2", tx -> List.of("b", "c").forEach(n -> tx.put(own, n, "1"))))
+    assertThatThrownBy(
+            () -> acme.transact("r2", tx -> List.of("b", "c").forEach(n -> tx.put(own, n, "1"))))
         .hasMessageContainingAll("3 records", "at most 2, the quota of scope acme");
     own.put("b", "1");
     own.put("b", "2");

@@ -1,12 +1,15 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.model.ScopeQuota;
-import io.swarm4j.model.Scope;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
 
-/** What the records of one scope may take, by its quota, and because every manager has them all in memory. */
+/**
+ * What the records of one scope may take, by its quota, and because every manager has them all in
+ * memory.
+ */
 public final class RecordLimits {
   private static final int MOST_RECORDS = 100_000;
   private static final long MOST_BYTES = 64L << 20;
@@ -23,7 +26,10 @@ public final class RecordLimits {
     long bytes =
         state.recordBytes() + record.value().size() - (before == null ? 0 : before.value().size());
     Scope scope = state.scopeNamed(record.scope());
-    long quota = scope == null ? MOST_RECORDS : scope.quota().limit(ScopeQuota.Resource.RECORDS).orElse(MOST_RECORDS);
+    long quota =
+        scope == null
+            ? MOST_RECORDS
+            : scope.quota().limit(ScopeQuota.Resource.RECORDS).orElse(MOST_RECORDS);
     Check.of("quota")
         .that(
             before != null || quota >= MOST_RECORDS || state.recordCount() < quota,

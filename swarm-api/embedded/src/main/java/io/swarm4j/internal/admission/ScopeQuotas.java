@@ -1,6 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
@@ -11,6 +10,7 @@ import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.util.Collection;

@@ -31,6 +31,9 @@ public final class TransactCall {
   private static final Duration LIMIT = Duration.ofSeconds(25);
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /** The time may have gone by in an outage, after which a conflict is to be expected. */
+  private static final int LEAST_RETRIES = 3;
+
   private final Host user;
   private final Host host;
   private final String kind;
@@ -43,6 +46,7 @@ public final class TransactCall {
   private final Instant deadline;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
+  private int conflicts;
 
   /**
    * How a commit has ended.
@@ -193,7 +197,7 @@ public final class TransactCall {
                 result.completeExceptionally(cause);
               } else if (outcome.revision() != 0) {
                 guarded(() -> result.complete(revision(outcome)));
-              } else if (isLate()) {
+              } else if (++conflicts > LEAST_RETRIES && isLate()) {
                 result.completeExceptionally(contended());
               } else {
                 offLoop(() -> attempt(false));
@@ -238,9 +242,8 @@ public final class TransactCall {
     return host.options().time().now().isAfter(deadline);
   }
 
-  private ConflictException contended() {
-    return new ConflictException(
-        ConflictException.Kind.OUT_OF_SEQUENCE,
+  private UnavailableException contended() {
+    return new UnavailableException(
         "what transaction "
             + requestId
             + " reads was changed before each of its commits for "

@@ -1,6 +1,5 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.model.NetworkId;
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.Premise;
@@ -8,6 +7,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.RecordLimits;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Scope;
