@@ -382,7 +382,7 @@ class AdmissionTest {
 
       assertThat(swarm.services().list()).extracting(Service::name).containsExactly("new");
     }
-    assertThat(held).failsWithin(LONG);
+    assertThatThrownBy(held::join).hasRootCauseMessage("the swarm is closed");
   }
 
   @Test

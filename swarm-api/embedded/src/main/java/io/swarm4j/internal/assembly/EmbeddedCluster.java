@@ -510,6 +510,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       return;
     }
     closed = true;
+    host.chain().close();
     host.watches().close();
     if (faults != null) {
       Closeables.quietly(faults::prepareToClose);
