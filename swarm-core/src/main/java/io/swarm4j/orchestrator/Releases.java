@@ -94,7 +94,22 @@ final class Releases {
       held.remove(id);
       store(tx, Canaries.resize(tx, service, 0));
     } else {
+      if (service.hold().stage() == Stage.JOBS) { // each hold begins there
+        dropSuccessors(tx, service);
+      }
       runJobs(tx, service, service.hold());
+    }
+  }
+
+  /** Removes the tasks that an earlier roll-out has prepared, and that have not taken over. */
+  private static void dropSuccessors(Transaction tx, Service service) {
+    for (Task task : tx.tasksOf(service.id())) {
+      if (task.isDesiredAlive()
+          && !Takeovers.isMove(task)
+          && !task.status().isServing()
+          && !Takeovers.predecessors(tx, task).isEmpty()) {
+        TaskWrites.remove(tx, task, "a later release is held");
+      }
     }
   }
 

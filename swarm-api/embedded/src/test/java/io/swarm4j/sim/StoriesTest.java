@@ -37,6 +37,7 @@ class StoriesTest {
   /** Each of these seeds once showed a mistake of the engine. */
   @ParameterizedTest(name = "{0}, seed {1}: {2}")
   @CsvSource({
+    "releases, 171, a successor of an earlier roll-out stayed beside the stable task",
     "releases, 47, a move during a hold followed the update order of the stable spec",
     "update-node-loss, 1, a start-first update and a lost node filled a slot twice",
     "update-node-loss, 5, a restart did not wait for what was still ending in its slot",
