@@ -1,5 +1,10 @@
 package io.swarm4j;
 
+import io.swarm4j.model.TaskState;
+import org.junit.jupiter.params.provider.ValueSource;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -171,6 +176,35 @@ class UsageTest {
   }
 
   @Test
+  void duringAnUpgradeOlderNodesAreMissingAndNothingIsStored() {
+    run(swarm, busy("old", 1).withConstraint("node.hostname==w1"));
+    run(swarm, busy("new", 1).withConstraint("node.hostname==w2"));
+    sim.pass(Duration.ofSeconds(10));
+    Node old = swarm.nodes().get("w1");
+    sim.cluster()
+        .join(
+            sim.cluster()
+                .submit(
+                    tx -> {
+                      tx.put(old.withDescription(old.description().withFeatureLevel(2)));
+                      return tx.put(tx.cluster().withFeatureLevel(2));
+                    }));
+
+    UsageReport report = swarm.usage();
+    swarm.services().remove("new");
+    sim.pass(Duration.ofMinutes(2));
+
+    assertThat(report.missing())
+        .extracting(UsageReport.Missing::reason)
+        .containsExactly("node w1 runs a release before 0.3.0, which reports no usage");
+    assertThatThrownBy(() -> swarm.services().connect("old", 80))
+        .hasMessageContaining("a release before 0.3.0");
+    assertThat(cpu()).isPositive().isGreaterThanOrEqualTo(report.total().cpu());
+    assertThat(swarm.view().cluster().featureLevel()).isEqualTo(2);
+    assertThat(swarm.view().usageAccounts()).isEmpty();
+  }
+
+  @Test
   void theLastSampleOutlivesALeaderThatIsLostWithItsTasks() throws IOException {
     String leader = sim.cluster().leaderName();
     run(swarm, busy("web", 2).withConstraint("node.hostname==" + leader));
@@ -273,6 +307,45 @@ class UsageTest {
     assertThat(swarm.view().usageAccounts()).isEmpty();
     assertThat(swarm.scopes().create("acme", ScopeQuota.NONE).usage().total())
         .isEqualTo(Usage.NONE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 10, 50, 100})
+  void aCanaryGetsItsShareOfTheConnections(int share) throws IOException {
+    ServiceSpec web =
+        busy("web", 3).withUpdate(UpdatePolicy.DEFAULT.withCanaries(1).withCanaryShare(share));
+    run(swarm, web);
+    swarm.services().apply(web.withImage("app:2"));
+    assertThat(swarm.services().await("web", LIMIT).isHeld()).isTrue();
+    Service held = swarm.services().get("web");
+
+    for (int i = 0; i < 100; i++) {
+      swarm.services().connect("web", 80).close();
+    }
+
+    UsageReport report = swarm.services().usage("web");
+    assertThat(swarm.services().tasks("web"))
+        .filteredOn(held::isCanary)
+        .map(canary -> report.tasks().get(canary.id()).connections())
+        .containsExactly((long) share);
+  }
+
+  @Test
+  void aTaskThatIsNotReadyGetsNoConnection() {
+    HealthCheck check =
+        new HealthCheck(new HealthCheck.Probe.Tcp(80), Duration.ofMinutes(1), null, 0, null, null);
+    swarm
+        .services()
+        .create(
+            busy("web", 1)
+                .withPort(8080, 80)
+                .withEnv(SimulatedImage.LISTEN_DELAY, "PT30S")
+                .withHealthCheck(check));
+    sim.pass(Duration.ofSeconds(10));
+
+    assertThat(swarm.tasks().get("web.1").state()).isEqualTo(TaskState.STARTING);
+    assertThatThrownBy(() -> swarm.services().connect("web", 81))
+        .hasMessageContaining("no task is ready");
   }
 
   @Test
