@@ -1,5 +1,6 @@
 package io.swarm4j;
 
+import io.swarm4j.model.ScopeQuota;
 import static io.swarm4j.SimSwarm.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -71,6 +72,29 @@ class SwarmMetricsTest {
 
     assertThat(registry.find("swarm.tasks").tag("service", "web").meters()).isEmpty();
     assertThat(value("swarm.tasks", "service", "early", "state", "running")).isEqualTo(1);
+  }
+
+  @Test
+  void usageIsToldByServiceAndScopeAndAScopeKeepsThatOfRemovedServices() {
+    Swarm acme = sim.swarm.scopes().create("acme", ScopeQuota.NONE);
+    ServiceSpec busy =
+        ServiceSpec.of("web", "app")
+            .withEnv(SimulatedImage.CPU, "2")
+            .withEnv(SimulatedImage.MEMORY, "1000");
+    create(busy.withReplicas(3));
+    acme.services().create(busy.withName("shop"));
+    sim.pass(Duration.ofSeconds(10));
+
+    assertThat(value("swarm.service.cpu", "service", "web")).isBetween(55.0, 65.0);
+    assertThat(value("swarm.service.memory", "service", "web")).isEqualTo(3000);
+    assertThat(value("swarm.usage.missing.nodes")).isZero();
+
+    acme.services().remove("shop");
+    sim.pass(Duration.ofMinutes(1));
+    assertThat(value("swarm.scope.cpu", "scope", "acme")).isBetween(18.0, 22.0);
+    sim.swarm.scopes().remove("acme");
+    sim.pass(Duration.ofSeconds(1));
+    assertThat(registry.find("swarm.scope.cpu").meters()).hasSize(1);
   }
 
   @Test

@@ -88,6 +88,8 @@ public final class Dashboard implements AutoCloseable {
             : history.events(time(request, "upTo"));
       } else if (path.equals(List.of("state"))) {
         return history.state(time(request, "at"));
+      } else if (path.size() == 3 && path.get(2).equals("usage")) {
+        return UsageJson.of(swarm, id(path.get(0), path.get(1)));
       } else if (path.size() == 3 && path.get(2).equals("history")) {
         Id id = id(path.get(0), path.get(1));
         return id == null

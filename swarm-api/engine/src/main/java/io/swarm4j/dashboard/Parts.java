@@ -30,6 +30,7 @@ final class Parts {
           "theme.js",
           "time.js",
           "timeline.js",
+          "usage.js",
           "words.js");
 
   private Parts() {}

@@ -7,6 +7,7 @@ import { drawTimeline } from './timeline.js';
 import { followOutput, stopOutput } from './log.js';
 import { paint } from './colours.js';
 import { SUBJECTS } from './subjects.js';
+import { followUsage, stopUsage, usageFacts } from './usage.js';
 import { shortName } from './words.js';
 
 const MOST_TASKS = 500;
@@ -58,7 +59,7 @@ function draw() {
   setText(el('panel-title'), shown.title || (first ? shortName(first) : subject.kind));
   setText(el('panel-state'), shown.state);
   setData(el('panel-state'), 'tone', shown.tone);
-  const facts = shown.facts.filter(([, value]) => value);
+  const facts = [...shown.facts, ...usageFacts()].filter(([, value]) => value);
   fill(el('panel-facts'), facts, () => facts.flatMap(fact));
   drawRollout(swarm, shown.service);
   el('panel-tasks-section').hidden = shown.tasks.length === 0;
@@ -80,6 +81,7 @@ export function showPanel(shown) {
   swarm = shown;
   const [kind, id] = location.hash.slice(1).split('/');
   stopOutput();
+  stopUsage();
   details = {};
   subject = Object.hasOwn(SUBJECTS, kind) && id ? { kind, id } : null;
   if (!subject) {
@@ -90,6 +92,7 @@ export function showPanel(shown) {
   subject.service = task && task.service;
   draw();
   load();
+  if (kind !== 'node') followUsage(kind + 's/' + encodeURIComponent(id) + '/usage', draw);
   if (!panel.open) panel.showModal();
   panel.scrollTop = 0;
   el('panel-close').focus();
@@ -99,6 +102,7 @@ panel.addEventListener('close', () => {
   if (subject) history.replaceState(null, '', location.pathname + location.search);
   subject = null;
   stopOutput();
+  stopUsage();
 });
 
 // A click beside the panel closes it.

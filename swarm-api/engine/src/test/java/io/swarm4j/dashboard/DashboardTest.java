@@ -123,6 +123,11 @@ class DashboardTest {
     browser.run("location.hash = 'node/" + swarm.nodes().get("w1").id() + "'");
     await("document.querySelector('#panel-facts').textContent.includes('should run no tasks')");
     browser.screenshot("move.png");
+    browser.run("location.hash = 'service/" + swarm.services().get("web").id() + "'");
+    await(
+        "/cores, .* s in all.*0 open, 0 in all/"
+            + ".test(document.querySelector('#panel-facts').textContent)");
+    browser.screenshot("usage.png");
   }
 
   @Test

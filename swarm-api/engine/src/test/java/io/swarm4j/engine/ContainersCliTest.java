@@ -115,6 +115,24 @@ class ContainersCliTest {
 
   @ParameterizedTest
   @MethodSource("clis")
+  void statsOfTheTasksOfAllNodes(Path program) {
+    DockerCli docker = docker(program);
+    String here = docker.run("ps", "-q").ok();
+    String there = docker.run("ps", "-q", "--filter", "node=w1").ok();
+    String format = "{{.Name}} {{.CPUPerc}} {{.PIDs}}";
+    String measured = "web\\.[12]\\.\\w+ \\d+\\.\\d\\d% [1-9]\\d*";
+
+    List<String> lines = List.of("--");
+    for (int i = 0; i < 20 && !lines.stream().allMatch(line -> line.matches(measured)); i++) {
+      // The CLI waits two seconds for a sample, and prints a line without one after that.
+      lines = docker.run("stats", "--no-stream", "--format", format, here, there).lines();
+    }
+
+    assertThat(lines).hasSize(2).allMatch(line -> line.matches(measured));
+  }
+
+  @ParameterizedTest
+  @MethodSource("clis")
   @Feature({"L01", "L02", "L05"})
   void logsOfServicesTasksAndContainers(Path program) {
     DockerCli docker = docker(program);

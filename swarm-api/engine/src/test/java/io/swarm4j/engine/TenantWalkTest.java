@@ -89,6 +89,7 @@ class TenantWalkTest {
       READ       GET /containers/{id}/json
       READ       GET /containers/{id}/logs?stdout=1
       READ       GET /containers/{id}/top
+      READ       GET /containers/{id}/stats?stream=0&one-shot=1
       READ       POST /containers/{id}/wait
       DEPLOY     POST /containers/{id}/stop
       DEPLOY     POST /containers/{id}/restart

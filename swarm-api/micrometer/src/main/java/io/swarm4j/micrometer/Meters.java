@@ -49,21 +49,25 @@ final class Meters implements AutoCloseable {
 
   /** The same in bytes. */
   void bytes(String name, String description, Supplier<Number> value) {
-    keep(Gauge.builder(name, value).baseUnit("bytes").description(description).register(registry));
+    bytes(name, Tags.empty(), description, value);
+  }
+
+  Gauge bytes(String name, Tags tags, String description, Supplier<Number> value) {
+    return keep(Gauge.builder(name, value).tags(tags).baseUnit("bytes").description(description).register(registry));
   }
 
   Counter counter(String name, Tags tags, String description) {
     return keep(Counter.builder(name).tags(tags).description(description).register(registry));
   }
 
-  <T> void count(
+  <T> FunctionCounter count(
       String name,
       Tags tags,
       @Nullable String unit,
       String description,
       T source,
       ToDoubleFunction<T> value) {
-    keep(
+    return keep(
         FunctionCounter.builder(name, source, value)
             .tags(tags)
             .baseUnit(unit)

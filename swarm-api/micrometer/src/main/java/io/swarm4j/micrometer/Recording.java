@@ -1,5 +1,8 @@
 package io.swarm4j.micrometer;
 
+import java.util.HashSet;
+import java.util.Set;
+import io.swarm4j.model.Scope;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node;
@@ -32,6 +35,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
   private final TaskCounts counts = new TaskCounts();
   private final TaskMeters tasks;
   private final StateMeters state;
+  private final UsageMeters usage;
 
   /** Held here: the registry does not hold the sources of its counters. */
   @SuppressWarnings({"FieldCanBeLocal", "unused"})
@@ -46,6 +50,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     this.meters = new Meters(registry);
     this.tasks = new TaskMeters(meters, counts);
     this.state = new StateMeters(meters);
+    this.usage = new UsageMeters(meters, swarm);
     this.process = new ProcessMeters(meters, swarm);
     follow();
   }
@@ -58,6 +63,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     services.values().forEach(ServiceMeters::close);
     services.clear();
     view.services().forEach(service -> change(null, service));
+    followScopes(view);
     tasks.reset();
     counts.set(view);
     state.set(view);
@@ -81,10 +87,18 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
         Service after = (Service) change.after();
         change(before, after);
         state.changed(before, after);
+      } else if (change.latest() instanceof Scope) {
+        followScopes(commit.after());
       }
     }
     counts.set(commit.after());
     state.set(commit.after());
+  }
+
+  private void followScopes(View view) {
+    Set<String> names = new HashSet<>(Set.of(swarm.scope()));
+    view.scopes().stream().filter(scope -> !scope.isRemoved()).map(Scope::name).forEach(names::add);
+    usage.setScopes(names);
   }
 
   /** A service that is removed gives its name free at once, while its tasks still end. */
@@ -99,7 +113,7 @@ final class Recording implements ChangeFeed.Listener, AutoCloseable {
     } else {
       services
           .computeIfAbsent(
-              after.id(), id -> new ServiceMeters(meters, counts, id, after.qualifiedName()))
+              after.id(), id -> new ServiceMeters(meters, counts, usage, id, after.qualifiedName()))
           .set(after);
     }
   }

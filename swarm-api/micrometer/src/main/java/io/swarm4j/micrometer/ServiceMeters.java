@@ -1,6 +1,6 @@
 package io.swarm4j.micrometer;
 
-import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.Tags;
 import io.swarm4j.micrometer.TaskCounts.Phase;
 import io.swarm4j.model.Service;
@@ -11,23 +11,24 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** How many tasks of a service are how far, and how many it should have. */
+/** How many tasks of a service are how far, how many it should have, and what they use. */
 final class ServiceMeters implements AutoCloseable {
   private final Meters meters;
-  private final List<Gauge> gauges = new ArrayList<>();
+  private final List<Meter> own = new ArrayList<>();
   private volatile int wanted;
 
-  ServiceMeters(Meters meters, TaskCounts tasks, ServiceId service, String name) {
+  ServiceMeters(Meters meters, TaskCounts tasks, UsageMeters usage, ServiceId service, String name) {
     this.meters = meters;
+    own.addAll(usage.ofService(service, name));
     for (Phase phase : Phase.values()) {
-      gauges.add(
+      own.add(
           meters.gauge(
               "swarm.tasks",
               Tags.of("service", name, "state", phase.name().toLowerCase(Locale.ROOT)),
               "Tasks of a service that have not ended, by state",
               () -> tasks.of(service, phase)));
     }
-    gauges.add(
+    own.add(
         meters.gauge(
             "swarm.tasks.wanted",
             Tags.of("service", name),
@@ -45,6 +46,6 @@ final class ServiceMeters implements AutoCloseable {
 
   @Override
   public void close() {
-    meters.remove(gauges);
+    meters.remove(own);
   }
 }

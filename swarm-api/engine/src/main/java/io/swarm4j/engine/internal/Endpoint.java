@@ -1,5 +1,7 @@
 package io.swarm4j.engine.internal;
 
+import io.swarm4j.engine.internal.routes.StatsRoute;
+import io.swarm4j.time.Loop;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Outlet;
@@ -47,6 +49,7 @@ public final class Endpoint implements AutoCloseable {
   private final Access access;
   private final PerSwarm<EventHub> events;
   private final PerSwarm<GuestSweep> guests;
+  private final PerSwarm<Loop> timers;
   private final ExecSessions sessions;
   private final Routes routes;
 
@@ -74,6 +77,7 @@ public final class Endpoint implements AutoCloseable {
     this.access = access;
     events = new PerSwarm<>(seat, hub);
     guests = new PerSwarm<>(seat, true, swarm -> new GuestSweep(swarm, seat::detach));
+    timers = new PerSwarm<>(seat, swarm -> seat.time().newLoop("swarm-" + swarm.name() + "-stats"));
     sessions = new ExecSessions(seat.time().newChance());
     routes = newRoutes();
   }
@@ -92,6 +96,7 @@ public final class Endpoint implements AutoCloseable {
     new ContainerRoutes(access).addTo(routes);
     new ContainerEndRoutes(access).addTo(routes);
     new TopRoute(access).addTo(routes);
+    new StatsRoute(access, timers).addTo(routes);
     new ExecRoutes(access, sessions).addTo(routes);
     VolumeRoutes volumes = new VolumeRoutes(access);
     volumes.addTo(routes);
@@ -176,6 +181,7 @@ public final class Endpoint implements AutoCloseable {
   public void close() {
     guests.close();
     events.close();
+    timers.close();
     if (access.containers() != null) {
       access.containers().close();
     }

@@ -18,8 +18,8 @@ public final class EngineOnly {
       Map.ofEntries(
           Map.entry(
               "containers",
-              "for the containers of tasks each node serves ps, inspect, logs, top, exec, attach, stop,"
-                  + " kill, restart, wait and rm"),
+              "for the containers of tasks each node serves ps, inspect, logs, top, stats, exec,"
+                  + " attach, stop, kill, restart, wait and rm"),
           Map.entry("images", IMAGES),
           Map.entry("build", IMAGES),
           Map.entry("session", IMAGES),
