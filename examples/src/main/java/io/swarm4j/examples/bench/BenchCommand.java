@@ -26,7 +26,7 @@ public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       description =
           "start, create, scale, place, place-large, heap, logs, commit, snapshot, failover,"
-              + " handover, sessions, lb, health, dns, api, metrics, kernel, update, move, loss, loss-drain,"
+              + " handover, sessions, lb, health, dns, api, metrics, usage, kernel, update, move, loss, loss-drain,"
               + " sim-case, sim-day, sim-large, node, docker")
   private List<String> names = new ArrayList<>();
 

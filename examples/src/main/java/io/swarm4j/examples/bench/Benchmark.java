@@ -27,6 +27,7 @@ enum Benchmark {
   API(ApiBench::run),
   METRICS(MetricsBench::run),
   SCOPES(ScopesBench::run),
+  USAGE(UsageBench::run),
   KERNEL(KernelBench::run, Program.NFT, Program.WRK, Program.IPERF, Program.NGINX),
   UPDATE(UpdateBench::run),
   MOVE(MoveBench::run),
@@ -58,6 +59,7 @@ enum Benchmark {
         || this == FAILOVER
         || this == HANDOVER
         || this == SESSIONS
+        || this == USAGE
         || this == LOSS_DRAIN;
   }
 
