@@ -45,6 +45,7 @@ class DocumentedCodeTest {
           Map.entry("docs/embedding.md", TESTS + "EmbeddingTest.java"),
           Map.entry("docs/extending.md", TESTS + "ExtendingTest.java"),
           Map.entry("docs/first-steps.md", "examples/projects"),
+          Map.entry("docs/usage.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/metrics.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/networking.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),

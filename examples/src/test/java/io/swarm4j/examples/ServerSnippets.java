@@ -1,6 +1,8 @@
 package io.swarm4j.examples;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.swarm4j.Autoscaler;
+import io.swarm4j.Controller;
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.compose.ComposeFile;
@@ -136,5 +138,11 @@ final class ServerSnippets {
             .tls(new InetSocketAddress(2376), new TlsOptions(certificate, key, null))
             .tokens(token -> Optional.ofNullable(sessions.get(token)))
             .start();
+  }
+
+  static Controller.Registration scaling(Swarm swarm) {
+    Controller.Registration scaler = Autoscaler.start(swarm);
+    Autoscaler.policies(swarm).put("web", Autoscaler.Policy.cpu(0.5, 2, 10));
+    return scaler;
   }
 }

@@ -1,21 +1,20 @@
 package io.swarm4j;
 
-import io.swarm4j.model.TaskState;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.swarm4j.model.HealthCheck;
-import io.swarm4j.model.UpdatePolicy;
-import io.swarm4j.model.Node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.HealthCheck;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Usage;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.sim.InjectedFault;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Usage of tasks, services and scopes, of simulated tasks that each keep one core busy. */
 class UsageTest {

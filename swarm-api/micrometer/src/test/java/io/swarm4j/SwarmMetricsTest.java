@@ -1,6 +1,5 @@
 package io.swarm4j;
 
-import io.swarm4j.model.ScopeQuota;
 import static io.swarm4j.SimSwarm.LONG;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.swarm4j.event.SwarmEvent;
 import io.swarm4j.micrometer.SwarmMetrics;
 import io.swarm4j.model.Constraint;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.sim.SimulatedImage;

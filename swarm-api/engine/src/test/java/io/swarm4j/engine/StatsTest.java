@@ -26,7 +26,10 @@ class StatsTest {
 
   @BeforeEach
   void run() {
-    fixture.swarm.services().create(ServiceSpec.of("web", "app").withConstraint("node.hostname==w1"));
+    fixture
+        .swarm
+        .services()
+        .create(ServiceSpec.of("web", "app").withConstraint("node.hostname==w1"));
     fixture.swarm.services().awaitConverged("web", Duration.ofSeconds(60));
     path = "/containers/" + TaskContainers.id(fixture.swarm.tasks().get("web.1")) + "/stats";
   }

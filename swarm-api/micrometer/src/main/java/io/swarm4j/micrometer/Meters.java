@@ -53,7 +53,12 @@ final class Meters implements AutoCloseable {
   }
 
   Gauge bytes(String name, Tags tags, String description, Supplier<Number> value) {
-    return keep(Gauge.builder(name, value).tags(tags).baseUnit("bytes").description(description).register(registry));
+    return keep(
+        Gauge.builder(name, value)
+            .tags(tags)
+            .baseUnit("bytes")
+            .description(description)
+            .register(registry));
   }
 
   Counter counter(String name, Tags tags, String description) {

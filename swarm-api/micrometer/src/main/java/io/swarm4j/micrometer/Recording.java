@@ -1,11 +1,9 @@
 package io.swarm4j.micrometer;
 
-import java.util.HashSet;
-import java.util.Set;
-import io.swarm4j.model.Scope;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.Node;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SwarmException;
@@ -17,9 +15,11 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**

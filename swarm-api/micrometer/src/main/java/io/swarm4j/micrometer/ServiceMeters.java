@@ -17,7 +17,8 @@ final class ServiceMeters implements AutoCloseable {
   private final List<Meter> own = new ArrayList<>();
   private volatile int wanted;
 
-  ServiceMeters(Meters meters, TaskCounts tasks, UsageMeters usage, ServiceId service, String name) {
+  ServiceMeters(
+      Meters meters, TaskCounts tasks, UsageMeters usage, ServiceId service, String name) {
     this.meters = meters;
     own.addAll(usage.ofService(service, name));
     for (Phase phase : Phase.values()) {

@@ -1,7 +1,5 @@
 package io.swarm4j.engine.internal;
 
-import io.swarm4j.engine.internal.routes.StatsRoute;
-import io.swarm4j.time.Loop;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.http.Outlet;
@@ -29,12 +27,14 @@ import io.swarm4j.engine.internal.routes.OperatorRoutes;
 import io.swarm4j.engine.internal.routes.PayloadRoutes;
 import io.swarm4j.engine.internal.routes.ScopeRoutes;
 import io.swarm4j.engine.internal.routes.ServiceRoutes;
+import io.swarm4j.engine.internal.routes.StatsRoute;
 import io.swarm4j.engine.internal.routes.SwarmRoutes;
 import io.swarm4j.engine.internal.routes.SystemRoutes;
 import io.swarm4j.engine.internal.routes.TaskRoutes;
 import io.swarm4j.engine.internal.routes.TopRoute;
 import io.swarm4j.engine.internal.routes.VolumeRoutes;
 import io.swarm4j.store.Actor;
+import io.swarm4j.time.Loop;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;

@@ -1,0 +1,253 @@
+package io.swarm4j;
+
+import io.swarm4j.Autoscaler.Metric;
+import io.swarm4j.Autoscaler.Policy;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.model.RolloutRecord.Outcome;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.Usage;
+import io.swarm4j.model.UsageReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The controller of the {@link Autoscaler}. What it has observed is only in memory, so a new leader
+ * begins the calm period anew.
+ */
+final class ScalingController implements Controller {
+  private static final Logger LOG = LoggerFactory.getLogger(ScalingController.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  /** After a longer pause, as between two leaderships, the earlier observations are void. */
+  private static final Duration LONGEST_PAUSE = INTERVAL.multipliedBy(4);
+
+  /** A load this close to the target changes nothing. */
+  private static final double TOLERANCE = 0.1;
+
+  /** Less than this part of a task is an error of measurement, and no reason for another. */
+  private static final double NOISE = 0.05;
+
+  private final Swarm swarm;
+  private final Records<Policy> policies;
+  private final Map<String, Observation> observations = new ConcurrentHashMap<>();
+
+  ScalingController(Swarm swarm, Records<Policy> policies) {
+    this.swarm = swarm;
+    this.policies = policies;
+  }
+
+  private record Decision(int replicas, String reason) {}
+
+  @Override
+  public void reconcile(String name, SwarmTransaction whole) {
+    Policy policy = whole.get(policies, name).orElse(null);
+    if (policy == null) {
+      observations.remove(name);
+      return;
+    }
+    whole.callAgainAfter(INTERVAL);
+    int slash = name.indexOf('/');
+    String scope = slash < 0 ? null : name.substring(0, slash);
+    SwarmTransaction tx = scope == null ? whole : whole.in(scope);
+    Services services = (scope == null ? swarm : swarm.scopes().open(scope)).services();
+    Service service = tx.service(name.substring(slash + 1)).orElse(null);
+    if (service == null) {
+      return; // it may be deployed after its policy
+    }
+    if (!(service.spec().mode() instanceof ServiceMode.Replicated mode)) {
+      throw new ConflictException(
+          "service " + name + " is not replicated, and cannot be scaled; remove its policy");
+    }
+    Observation seen =
+        observations.compute(
+            name,
+            (same, earlier) ->
+                earlier != null && earlier.continuesWith(service, tx.now())
+                    ? earlier
+                    : new Observation(service.id(), tx.now()));
+    Decision decision = decide(policy, service, mode.replicas(), services, seen);
+    if (decision == null) {
+      return;
+    }
+    int admitted = admitted(services, service, mode.replicas(), decision.replicas(), seen);
+    if (admitted != mode.replicas()) {
+      String limited = admitted < decision.replicas() ? "; more are not admitted" : "";
+      swarm.as(
+          "autoscaler: " + decision.reason() + limited,
+          () -> tx.apply(service.spec().withReplicas(admitted)));
+    }
+  }
+
+  /** Null if nothing shall change. */
+  private static @Nullable Decision decide(
+      Policy policy, Service service, int replicas, Services services, Observation seen) {
+    if (replicas == 0) {
+      return null; // its owner has stopped it
+    }
+    int bounded = bounded(policy, replicas);
+    if (bounded < replicas) {
+      return new Decision(bounded, "the policy allows " + policy.max() + " at most");
+    }
+    UsageReport report = services.usage(service.name());
+    List<Task> tasks =
+        services.tasks(service.name()).stream().filter(Task::isDesiredAlive).toList();
+    boolean known = seen.knows(tasks);
+    OptionalDouble load = seen.load(policy.metric(), tasks, report);
+    if (load.isEmpty()) {
+      seen.interrupt(report.at());
+      return bounded == replicas
+          ? null
+          : new Decision(bounded, "the policy asks for " + policy.min() + " at least");
+    }
+    double needed = load.getAsDouble() / policy.target();
+    boolean near = Math.abs(needed / replicas - 1) <= TOLERANCE;
+    int wanted = bounded(policy, near ? replicas : Math.ceil(needed - NOISE));
+    boolean settled =
+        known && !isRollingOut(service) && tasks.stream().allMatch(task -> task.status().isReady());
+    int calm = seen.mostWanted(report.at(), settled ? wanted : Math.max(wanted, replicas), policy);
+    int next = Math.max(wanted, Math.min(calm, replicas));
+    String unit = policy.metric() == Metric.CPU ? "cores" : "connections";
+    String reason =
+        String.format(
+            Locale.ROOT,
+            "load %.2f %s, target %s a task",
+            load.getAsDouble(),
+            unit,
+            policy.target());
+    return next == replicas ? null : new Decision(next, reason);
+  }
+
+  private static int bounded(Policy policy, double replicas) {
+    return (int) Math.max(policy.min(), Math.min(policy.max(), replicas));
+  }
+
+  private static boolean isRollingOut(Service service) {
+    Outcome latest = service.rollouts().isEmpty() ? null : service.rollouts().get(0).outcome();
+    return service.hold() != null || latest == Outcome.UNDER_WAY || latest == Outcome.PAUSED;
+  }
+
+  /** The most replicas up to {@code wanted} that quotas and other rules of admission allow. */
+  private static int admitted(
+      Services services, Service service, int present, int wanted, Observation seen) {
+    int fits = Math.min(present, wanted);
+    int tooMany = wanted + 1;
+    String refusal = "";
+    for (int tried = wanted; tried > fits; tried = fits + (tooMany - fits) / 2) {
+      try {
+        services.asGiven().plan(service.spec().withReplicas(tried));
+        fits = tried;
+      } catch (ConflictException | InvalidSpecException | PermissionDeniedException refused) {
+        tooMany = tried;
+        refusal = String.valueOf(refused.getMessage());
+      }
+    }
+    if (seen.isNewRefusal(refusal)) {
+      LOG.warn("service {} needs {} replicas: {}", service.name(), wanted, refusal);
+    }
+    return fits;
+  }
+
+  /** What was seen of one service without a pause. Calls of two leaderships can overlap. */
+  private static final class Observation {
+    private final ServiceId service;
+
+    /** Falling in replicas and rising in time: the first is the highest of the calm period. */
+    private final ArrayDeque<Wanted> peaks = new ArrayDeque<>();
+
+    private Map<TaskId, Usage> earlier = Map.of();
+    private Instant at;
+    private Instant unbrokenSince;
+    private String refusal = "";
+
+    private record Wanted(Instant at, int replicas) {}
+
+    Observation(ServiceId service, Instant now) {
+      this.service = service;
+      this.at = now;
+      this.unbrokenSince = now;
+    }
+
+    synchronized boolean continuesWith(Service present, Instant now) {
+      return service.equals(present.id()) && now.isBefore(at.plus(LONGEST_PAUSE));
+    }
+
+    /**
+     * The load of the ready tasks; empty if data is missing. The CPU time of one that has just
+     * become ready does not count, because its start is no load.
+     */
+    synchronized OptionalDouble load(Metric metric, List<Task> tasks, UsageReport report) {
+      Map<TaskId, Usage> before = earlier;
+      Duration span = Duration.between(at, report.at());
+      Map<TaskId, Usage> ready = new HashMap<>();
+      for (Task task : tasks) {
+        Usage usage = report.tasks().get(task.id());
+        if (usage != null && task.status().isReady()) {
+          ready.put(task.id(), usage);
+        }
+      }
+      Set<TaskId> missing = new HashSet<>();
+      report.missing().forEach(gap -> missing.addAll(gap.tasks()));
+      boolean complete = tasks.stream().noneMatch(task -> missing.contains(task.id()));
+      earlier = complete ? ready : Map.of();
+      at = report.at();
+      if (!complete || ready.isEmpty() || span.compareTo(INTERVAL.dividedBy(2)) < 0) {
+        return OptionalDouble.empty();
+      } else if (metric == Metric.CONNECTIONS) {
+        return OptionalDouble.of(ready.values().stream().mapToLong(Usage::openConnections).sum());
+      }
+      long nanos = 0;
+      for (Map.Entry<TaskId, Usage> task : ready.entrySet()) {
+        Usage then = before.getOrDefault(task.getKey(), task.getValue());
+        nanos += task.getValue().cpu().minus(then.cpu()).toNanos();
+      }
+      return before.isEmpty()
+          ? OptionalDouble.empty()
+          : OptionalDouble.of((double) nanos / span.toNanos());
+    }
+
+    /** Whether all these tasks were ready at the last sample. */
+    synchronized boolean knows(List<Task> tasks) {
+      return tasks.stream().allMatch(task -> earlier.containsKey(task.id()));
+    }
+
+    /** The calm period begins anew. */
+    synchronized void interrupt(Instant now) {
+      unbrokenSince = now;
+    }
+
+    /** Notes what is wanted now, and returns the most of the calm period. */
+    synchronized int mostWanted(Instant now, int replicas, Policy policy) {
+      peaks.removeIf(
+          peak ->
+              peak.replicas() <= replicas
+                  || Duration.between(peak.at(), now).compareTo(policy.calm()) > 0);
+      peaks.add(new Wanted(now, replicas));
+      boolean observed = Duration.between(unbrokenSince, now).compareTo(policy.calm()) >= 0;
+      return observed ? peaks.element().replicas() : Integer.MAX_VALUE;
+    }
+
+    synchronized boolean isNewRefusal(String latest) {
+      boolean news = !latest.isEmpty() && !latest.equals(refusal);
+      refusal = latest;
+      return news;
+    }
+  }
+}
