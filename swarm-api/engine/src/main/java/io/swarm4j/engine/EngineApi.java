@@ -1,5 +1,6 @@
 package io.swarm4j.engine;
 
+import io.swarm4j.engine.internal.Access;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.swarm4j.Swarm;
@@ -81,7 +82,7 @@ public final class EngineApi implements AutoCloseable {
     callers =
         new Callers(
             name, endpoint.access(), authenticator, request -> forOperator(request, withoutEngine));
-    dashboard = new PerSwarm<>(builder.seat, Dashboard::new);
+    dashboard = new PerSwarm<>(builder.seat, swarm -> new Dashboard(Access.allScopes(swarm)));
     monitor = new MonitorRoutes(builder.seat, builder.metrics);
     originGuard = new OriginGuard(Set.copyOf(builder.names));
     try {

@@ -1,5 +1,6 @@
 package io.swarm4j.engine;
 
+import io.swarm4j.engine.internal.Access;
 import io.swarm4j.dashboard.Dashboard;
 import io.swarm4j.engine.http.HttpLimits;
 import io.swarm4j.engine.http.HttpServer;
@@ -37,7 +38,7 @@ public final class MonitorApi implements AutoCloseable {
     routes = new MonitorRoutes(seat, metrics);
     // With TLS, the certificate says under which names this is reached.
     originGuard = listen.tls() == null ? new OriginGuard(Set.of(seat.hostname())) : null;
-    dashboard = new PerSwarm<>(seat, Dashboard::withoutOutput);
+    dashboard = new PerSwarm<>(seat, swarm -> Dashboard.withoutOutput(Access.allScopes(swarm)));
     server =
         HttpServer.start(
             "monitor-" + seat.hostname(),

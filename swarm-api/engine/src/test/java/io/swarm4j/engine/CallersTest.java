@@ -116,7 +116,7 @@ class CallersTest {
   }
 
   @Test
-  void twoTenantsAndTheOperatorEachHaveTheirOwnWeb() {
+  void twoTenantsAndTheOperatorEachHaveTheirOwnWeb() throws IOException {
     String root = fixture.token("root", "", ScopeRole.ADMINISTER);
     List<String> created = new ArrayList<>();
     for (String token : List.of(ann, bob, root)) {
@@ -133,7 +133,8 @@ class CallersTest {
         .doesNotContain("inner");
     assertThat(fixture.get(root, "/nodes").json().findValuesAsText("Hostname"))
         .containsOnly("m1", "w1");
-    assertThat(fixture.get(root, "/dashboard/").status()).isEqualTo(200);
+    assertThat(readUpTo(open(root, "GET /dashboard/stream", "", 200), "acme/web")).isNotEmpty();
+    assertThat(fixture.get(root, "/dashboard/services/" + created.get(0)).status()).isEqualTo(200);
     assertThat(fixture.get(fixture.token("ci", "", ScopeRole.DEPLOY), "/swarm").status())
         .isEqualTo(403);
   }

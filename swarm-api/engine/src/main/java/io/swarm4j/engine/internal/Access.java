@@ -40,6 +40,12 @@ public record Access(
     return ((ScopesApi) operator.scopes()).host();
   }
 
+  /** The API whose view has all scopes, for any API of the operator. */
+  @SuppressWarnings("deprecation") // deprecated for users only
+  public static Swarm allScopes(Swarm operator) {
+    return Swarm.on(host(operator));
+  }
+
   /** Whether it serves callers to whom the nodes are closed. */
   public boolean isTenant() {
     return seat instanceof ScopeSeat;
