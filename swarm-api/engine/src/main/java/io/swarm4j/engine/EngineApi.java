@@ -1,6 +1,5 @@
 package io.swarm4j.engine;
 
-import io.swarm4j.engine.internal.Access;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.swarm4j.Swarm;
@@ -12,6 +11,7 @@ import io.swarm4j.engine.http.Listen;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.SocketFile;
+import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Endpoint;
 import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.OriginGuard;

@@ -1,6 +1,5 @@
 package io.swarm4j.engine;
 
-import io.swarm4j.engine.internal.Access;
 import io.swarm4j.dashboard.Dashboard;
 import io.swarm4j.engine.http.HttpLimits;
 import io.swarm4j.engine.http.HttpServer;
@@ -8,6 +7,7 @@ import io.swarm4j.engine.http.Listen;
 import io.swarm4j.engine.http.Outlet;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Errors;
 import io.swarm4j.engine.internal.OriginGuard;
