@@ -61,9 +61,6 @@ public final class Dispatcher implements Reconciler {
   /** Heartbeat periods without a sign of life after which a node is down. */
   private static final int GRACE_BEATS = 3;
 
-  /** The same for nodes that were in reach of an earlier leader. */
-  private static final int UNKNOWN_GRACE_BEATS = 6;
-
   private static final String SEEKING = "node is currently trying to find new manager";
   private static final String SILENT = "heartbeat failure";
   private static final String CLOSING = "the node is shutting down";
@@ -83,6 +80,7 @@ public final class Dispatcher implements Reconciler {
   private final StreamSwitch streams = new StreamSwitch();
   private final TaskConnections connections;
   private final UsageLedger ledger = new UsageLedger();
+  private final Patience patience = new Patience();
   private final Leases leases;
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
@@ -480,7 +478,8 @@ public final class Dispatcher implements Reconciler {
     if (present != null) {
       Duration gone = Duration.between(node.status().since(), present.now());
       FailoverTiming timing = timing();
-      present.after(
+      patience.await(
+          present,
           (timing == null ? grace(GRACE_BEATS) : timing.reconnect()).minus(gone),
           tx -> {
             Node then = tx.node(node.id());
@@ -676,10 +675,11 @@ public final class Dispatcher implements Reconciler {
         giveUpLater(node);
       } else {
         unmarked.add(node.id());
+        patience.note(tx, node.id());
       }
     }
     markUnknown(tx);
-    newControl.after(grace(UNKNOWN_GRACE_BEATS), this::giveUpUnknown);
+    patience.await(newControl, grace(Patience.ELECTION_BEATS), this::giveUpUnknown);
   }
 
   private void markUnknown(Transaction tx) {
@@ -711,8 +711,11 @@ public final class Dispatcher implements Reconciler {
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
-      if (change.before() instanceof Node node && change.after() == null) {
-        Orphans.orphanAll(tx, node.id(), "Task belonged to a node that has been deleted");
+      if (change.latest() instanceof Node node) {
+        patience.note(tx, node.id());
+        if (change.after() == null) {
+          Orphans.orphanAll(tx, node.id(), "Task belonged to a node that has been deleted");
+        }
       }
     }
     markUnknown(tx);
@@ -730,6 +733,7 @@ public final class Dispatcher implements Reconciler {
     }
     sessions.clear();
     leases.end();
+    patience.end();
     registrations.clear();
     withdrawing.clear();
     unmarked.clear();

@@ -20,6 +20,7 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 @Feature({"D02", "D03"})
@@ -309,6 +310,34 @@ class NodeReachTest {
     swarm.connect(node.id).register().beat();
     swarm.passSeconds(1);
     assertThat(swarm.state(node.id)).isEqualTo(NodeState.READY);
+  }
+
+  @Test
+  void aNewLeaderWaitsLongerTheMoreNodesItAwaits() {
+    List<FakeNode> nodes = Stream.generate(swarm::join).limit(1000).toList();
+    swarm.log.loseLeadership();
+    swarm.log.gainLeadership();
+    swarm.time.settle();
+
+    swarm.connect(nodes.get(0).id).register().close();
+    swarm.passSeconds(49);
+    assertThat(nodes).noneMatch(node -> swarm.state(node.id) == NodeState.DOWN);
+
+    swarm.passSeconds(2);
+    assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
+  }
+
+  @Test
+  void nodesThatAreCutOffTogetherHaveLongerToReturnThanOneAlone() {
+    List<FakeNode> nodes = Stream.generate(swarm::join).limit(500).toList();
+
+    nodes.forEach(FakeNode::close);
+    swarm.passSeconds(39);
+    assertThat(nodes).noneMatch(node -> swarm.state(node.id) == NodeState.DOWN);
+
+    swarm.connect(nodes.get(0).id).register().close();
+    swarm.passSeconds(16);
+    assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
   }
 
   @Test
