@@ -5,6 +5,7 @@ import io.swarm4j.time.Time;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.ServerChannel;
 import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
@@ -42,6 +43,13 @@ public final class GrpcEventLoops implements AutoCloseable {
 
   public Class<? extends ServerChannel> listening() {
     return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /** A new listening channel, whose connections pass {@code first} before they are served. */
+  ServerChannel listener(ChannelHandler first) {
+    ServerChannel channel = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    channel.pipeline().addFirst(first);
+    return channel;
   }
 
   public Class<? extends Channel> connecting() {

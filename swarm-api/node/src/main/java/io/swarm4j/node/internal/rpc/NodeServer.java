@@ -15,11 +15,14 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.apache.ratis.thirdparty.io.grpc.Attributes;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptors;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
@@ -135,12 +138,21 @@ public final class NodeServer implements AutoCloseable {
       GrpcEventLoops loops,
       UnauthenticatedCallLimiter limiter,
       List<ServerServiceDefinition> services) {
+    HandshakeQueue handshakes = new HandshakeQueue();
     Server server =
         NettyServerBuilder.forAddress(address)
             .sslContext(tls)
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
-            .channelType(loops.listening())
+            .channelFactory(() -> loops.listener(handshakes))
+            .addTransportFilter(
+                new ServerTransportFilter() {
+                  @Override
+                  public Attributes transportReady(Attributes connection) {
+                    handshakes.ended(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+                    return connection;
+                  }
+                })
             .directExecutor()
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
             .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)

@@ -1,0 +1,101 @@
+package io.swarm4j.node.internal.rpc;
+
+import java.net.SocketAddress;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Admits the connections of a listening channel at the rate at which their TLS handshakes end.
+ *
+ * <p>A handshake takes milliseconds on the threads that also carry the sessions. Thousands at once
+ * would delay every heartbeat, and all time out together. So a few are under way at a time, and the
+ * others wait unread. The newest goes first, because its client is the least likely to give up
+ * before the end.
+ */
+final class HandshakeQueue extends ChannelInboundHandlerAdapter {
+  static final int AT_A_TIME = 32;
+  static final int MOST_WAITING = 2048;
+
+  /** How long a handshake keeps its turn: a client that stands still must not hold up others. */
+  static final long TURN_MILLIS = 500;
+
+  /** After this, the client of a waiting connection is about to try again. */
+  static final long WAIT_MILLIS = 6000;
+
+  private final Map<SocketAddress, Future<?>> turns = new HashMap<>();
+  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private volatile @Nullable ChannelHandlerContext listener;
+
+  private record Waiting(Channel connection, Future<?> expiry) {}
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object accepted) {
+    listener = context;
+    Channel connection = (Channel) accepted;
+    if (turns.size() < AT_A_TIME) {
+      admit(context, connection);
+      return;
+    }
+    if (waiting.size() >= MOST_WAITING) {
+      dropOldest();
+    }
+    Future<?> expiry =
+        context.executor().schedule(this::dropOldest, WAIT_MILLIS, TimeUnit.MILLISECONDS);
+    waiting.addLast(new Waiting(connection, expiry));
+  }
+
+  /** The handshake with a client has ended. Any thread. */
+  void ended(@Nullable SocketAddress client) {
+    ChannelHandlerContext context = listener;
+    if (context != null && client != null) {
+      context.executor().execute(() -> endTurn(context, client));
+    }
+  }
+
+  private void admit(ChannelHandlerContext context, Channel connection) {
+    SocketAddress client = connection.remoteAddress();
+    Runnable end = () -> endTurn(context, client);
+    Future<?> former =
+        turns.put(client, context.executor().schedule(end, TURN_MILLIS, TimeUnit.MILLISECONDS));
+    if (former != null) {
+      former.cancel(false);
+    }
+    context.fireChannelRead(connection);
+    connection.closeFuture().addListener(closed -> ended(client));
+  }
+
+  private void endTurn(ChannelHandlerContext context, SocketAddress client) {
+    Future<?> turn = turns.remove(client);
+    if (turn != null) {
+      turn.cancel(false);
+    }
+    while (turns.size() < AT_A_TIME && !waiting.isEmpty()) {
+      Waiting newest = waiting.removeLast();
+      newest.expiry().cancel(false);
+      admit(context, newest.connection());
+    }
+  }
+
+  private void dropOldest() {
+    Waiting oldest = waiting.removeFirst();
+    oldest.expiry().cancel(false);
+    oldest.connection().unsafe().closeForcibly(); // as Netty closes one that has no event loop
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    listener = null;
+    while (!waiting.isEmpty()) {
+      dropOldest();
+    }
+    context.fireChannelInactive();
+  }
+}
