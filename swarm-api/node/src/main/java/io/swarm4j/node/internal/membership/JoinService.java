@@ -50,6 +50,7 @@ public final class JoinService {
   private final Manager manager;
   private final CertificateIssuer issuer;
   private final Supplier<Group> group;
+  private final NodeLimit limit = NodeLimit.ofThisProcess();
   private final Map<Payload, NodeId> admitted =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
@@ -134,6 +135,7 @@ public final class JoinService {
               + roleName(request.role())
               + "; use the token for that role");
     }
+    limit.requireRoom(tx.nodes().size());
     if (used.singleUse()) {
       tx.put(cluster.withAuthority(authority.without(used)));
     }
