@@ -11,6 +11,8 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,6 +25,8 @@ import picocli.CommandLine.Parameters;
         "Measures the engine and compares it with its targets. Without a name it runs all benchmarks"
             + " except docker, failover, handover, loss-drain, node and sessions.")
 public final class BenchCommand implements Callable<Integer> {
+  private static final Logger LOG = LoggerFactory.getLogger(BenchCommand.class);
+
   @Parameters(
       description =
           "start, create, scale, place, place-large, heap, logs, commit, snapshot, failover,"
@@ -77,10 +81,17 @@ public final class BenchCommand implements Callable<Integer> {
     }
     Extent extent = smallest ? new Extent(1, true) : new Extent(samples, false);
     List<Measurement> figures = new ArrayList<>();
+    boolean failed = false;
     for (Benchmark benchmark : chosen) {
-      for (Measurement measurement : benchmark.run(extent)) {
-        System.out.println(measurement.line());
-        figures.add(measurement);
+      try {
+        for (Measurement measurement : benchmark.run(extent)) {
+          System.out.println(measurement.line());
+          figures.add(measurement);
+        }
+      } catch (RuntimeException failure) {
+        LOG.debug("bench {} failed", benchmark.title(), failure);
+        System.err.println("bench " + benchmark.title() + " failed: " + reason(failure));
+        failed = true;
       }
     }
     if (json != null) {
@@ -90,7 +101,17 @@ public final class BenchCommand implements Callable<Integer> {
       FiguresPage.update(page, figures, LocalDate.now(ZoneOffset.UTC));
       System.out.println(FiguresPage.machine());
     }
-    return 0;
+    return failed ? 1 : 0;
+  }
+
+  /** The first sentence that says more than which exception wraps which. */
+  static String reason(Throwable failure) {
+    String message = failure.getMessage();
+    Throwable cause = failure.getCause();
+    if (cause != null && (message == null || message.equals(cause.toString()))) {
+      return reason(cause);
+    }
+    return message == null ? failure.getClass().getSimpleName() : message;
   }
 
   /**

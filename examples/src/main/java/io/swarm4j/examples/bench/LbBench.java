@@ -104,6 +104,15 @@ final class LbBench {
       this.peer = peer;
     }
 
+    boolean isOurs() {
+      return name.equals("swarm4j");
+    }
+
+    /** Peers have no targets. */
+    double aim(double target) {
+      return isOurs() && target > 0 ? target : Measurement.NO_TARGET;
+    }
+
     double[] of(Load load, ToDoubleFunction<Sample> figure) {
       return samples.getOrDefault(load, List.of()).stream().mapToDouble(figure).toArray();
     }
@@ -247,7 +256,7 @@ final class LbBench {
     try {
       double each = (double) (contender.peer.residentKib() - before) / idle;
       return new Measurement(
-          idleName(contender), "KiB each", new double[] {each}, false, MOST_KIB, "");
+          idleName(contender), "KiB each", new double[] {each}, false, contender.aim(MOST_KIB), "");
     } finally {
       crowd.close();
     }
@@ -262,7 +271,8 @@ final class LbBench {
         p99[i] = sample(contender, Load.KEPT).p99Millis();
       }
       double usual = median(contender.name, Load.KEPT, Sample::p99Millis);
-      return new Measurement(idleName(contender), "ms p99", p99, false, usual * IDLE_COST, "");
+      return new Measurement(
+          idleName(contender), "ms p99", p99, false, contender.aim(usual * IDLE_COST), "");
     } finally {
       crowd.close();
     }
@@ -356,14 +366,23 @@ final class LbBench {
       ToDoubleFunction<Sample> figure,
       boolean higherIsBetter,
       double target) {
-    boolean ours = contender.name.equals("swarm4j");
-    return new Measurement(
-        "lb: " + contender.name + ", " + load.name,
-        unit,
-        contender.of(load, figure),
-        higherIsBetter,
-        ours && target > 0 ? target : Measurement.NO_TARGET,
-        ours ? "HAProxy " + Measurement.rounded(median("haproxy", load, figure)) + " " + unit : "");
+    Measurement own =
+        new Measurement(
+            "lb: " + contender.name + ", " + load.name,
+            unit,
+            contender.of(load, figure),
+            higherIsBetter,
+            contender.aim(target),
+            "");
+    double haproxy = median("haproxy", load, figure);
+    double nginx = median("nginx", load, figure);
+    boolean nginxLeads = higherIsBetter ? nginx > haproxy : nginx < haproxy;
+    double[] best = {nginxLeads ? nginx : haproxy};
+    return contender.isOurs()
+        ? own.beside(
+            nginxLeads ? "nginx" : "HAProxy",
+            new Measurement("", unit, best, higherIsBetter, Measurement.NO_TARGET, ""))
+        : own;
   }
 
   /** Clients that begin to ask, and never come to the end. */

@@ -30,9 +30,12 @@ record Measurement(
     return sorted[sorted.length / 2];
   }
 
-  /** The same figures, beside those of a comparable program. */
+  /** The same figures, beside those of a comparable program and the ratio of ours to these. */
   Measurement beside(String program, Measurement theirs) {
     String text = program + " " + rounded(theirs.median()) + " " + theirs.unit;
+    if (theirs.median() != 0) {
+      text += ", ratio " + rounded(median() / theirs.median());
+    }
     return new Measurement(name, unit, samples, higherIsBetter, target, text);
   }
 
