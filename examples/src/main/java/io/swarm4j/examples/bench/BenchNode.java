@@ -6,18 +6,29 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 
 /**
  * A node in a process of its own, for measurements: obeys commands on its standard input, each a
@@ -29,6 +40,7 @@ public final class BenchNode {
   private static final String COUNT = "count";
 
   private final SwarmNode node;
+  private final Losses losses = new Losses();
 
   private BenchNode(SwarmNode node) {
     this.node = node;
@@ -75,8 +87,74 @@ public final class BenchNode {
       case "revision" -> String.valueOf(node.swarm().view().revision());
       case "leader" -> leader();
       case "complete" -> String.valueOf(complete(Integer.parseInt(words[2])));
+      case "ready" -> count(view().nodes(), each -> isWorker(each, NodeState.READY));
+      case "running" -> count(view().tasks(), task -> task.state() == TaskState.RUNNING);
+      case "successors" -> leader().isEmpty() || leader().equals(words[2]) ? "0" : "1";
+      case "spread" -> spread(Integer.parseInt(words[2]));
+      case "heap" -> liveHeap();
+      case "watch" -> watch();
+      case "losses" -> losses.counts();
       default -> throw new IllegalArgumentException("what is " + words[1] + "?");
     };
+  }
+
+  private View view() {
+    return node.swarm().view();
+  }
+
+  private static <T> String count(List<T> objects, Predicate<T> which) {
+    return String.valueOf(objects.stream().filter(which).count());
+  }
+
+  private static boolean isWorker(Node node, NodeState state) {
+    return node.role() == NodeRole.WORKER && node.status().state() == state;
+  }
+
+  private String spread(int tasks) {
+    return node.swarm()
+        .services()
+        .create(ServiceSpec.of("spread", "idle").withReplicas(tasks))
+        .name();
+  }
+
+  private static String liveHeap() {
+    System.gc();
+    return String.valueOf(Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
+  }
+
+  private String watch() {
+    node.swarm().watch(view().revision(), change -> true, losses);
+    return "";
+  }
+
+  /** Counts the workers that are taken for down, and the tasks that are created. */
+  private static final class Losses implements ChangeFeed.Listener {
+    private final Set<NodeId> down = new HashSet<>();
+    private int newTasks;
+    private boolean incomplete;
+
+    @Override
+    public synchronized void changed(Commit commit, List<Change> changes) {
+      for (Change change : changes) {
+        if (change.after() instanceof Node changed && isWorker(changed, NodeState.DOWN)) {
+          down.add(changed.id());
+        } else if (change.before() == null && change.after() instanceof Task) {
+          newTasks++;
+        }
+      }
+    }
+
+    @Override
+    public synchronized void lost(long revision) {
+      incomplete = true;
+    }
+
+    synchronized String counts() {
+      if (incomplete) {
+        throw new IllegalStateException("the watch for lost nodes has fallen behind");
+      }
+      return down.size() + " " + newTasks;
+    }
   }
 
   private String increment(String service) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,8 +63,9 @@ final class BenchProcess implements AutoCloseable {
     return name;
   }
 
-  long pid() {
-    return running.process.pid();
+  /** The processor time that this life has used. */
+  Duration processorTime() {
+    return running.process.info().totalCpuDuration().orElse(Duration.ZERO);
   }
 
   /** Starts it once more after it was killed. */

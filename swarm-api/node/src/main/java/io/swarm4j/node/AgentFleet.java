@@ -32,7 +32,11 @@ import java.util.List;
  * Many nodes in one process, to load managers with. Each has an identity, a certificate, a TLS
  * connection and a session of its own, and runs simulated tasks; all share a few threads, and keep
  * nothing on disk.
+ *
+ * @deprecated It is a tool of the benchmarks, which have their own: {@code examples/run bench
+ *     sessions}.
  */
+@Deprecated
 @Internal
 public final class AgentFleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
