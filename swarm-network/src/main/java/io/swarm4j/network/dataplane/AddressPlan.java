@@ -228,12 +228,16 @@ public final class AddressPlan implements AutoCloseable {
       return "";
     }
     Subnet block = new Subnet(first, PREFIX);
+    String prefix = block.first().toString().replaceFirst("0\\.0$", "");
     Set<String> taken = new HashSet<>();
     for (Node node : state.nodes()) {
-      taken.add(node.status().address());
+      if (node.status().address().startsWith(prefix)) {
+        taken.add(node.status().address());
+      }
     }
     int most = (LAST_OCTET - FIRST_NODE_OCTET + 1) * NODES_PER_OCTET;
-    for (int number = 1; number <= most; number++) {
+    // One of these is free, and it is the first unless nodes were removed.
+    for (int number = Math.min(most, taken.size() + 1); number >= 1; number--) {
       String address = nodeAddress(block, number).toString();
       if (!taken.contains(address)) {
         return address;
