@@ -266,7 +266,7 @@ class NetworkStatePublisherTest {
 
     assertThat(said.toString())
         .contains("source-hash")
-        .doesNotContain("PASSWORD", "owner", "shop/shop");
+        .doesNotContain("PASSWORD", "somebody", "shop/shop");
     int before = said.size();
     write(tx -> tx.put(tx.node(there.id()).withSpec(there.spec().withLabels(Map.of("a", "b")))));
     assertThat(said).as("what is of no importance is not told").hasSize(before);
