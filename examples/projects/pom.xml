@@ -19,5 +19,6 @@
     <module>spring-boot-4</module>
     <module>cluster</module>
     <module>services</module>
+    <module>platform</module>
   </modules>
 </project>

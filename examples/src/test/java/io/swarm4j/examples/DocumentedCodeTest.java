@@ -49,6 +49,7 @@ class DocumentedCodeTest {
           Map.entry("docs/metrics.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/networking.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),
+          Map.entry("docs/platforms.md", "examples/projects/platform"),
           Map.entry("docs/processes.md", TESTS + "ServerSnippets.java"),
           Map.entry(
               "docs/records.md",

@@ -1,0 +1,32 @@
+package platform;
+
+import io.swarm4j.Controller;
+import io.swarm4j.SwarmTransaction;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.UsageReport;
+import java.time.Duration;
+
+/** Scales an app to zero after an {@code idle} period without connections, and back when woken. */
+record Sleep(Platform platform, Duration idle) implements Controller {
+
+  @Override
+  public void reconcile(String host, SwarmTransaction tx) {
+    App app = tx.get(platform.apps, host).orElse(null);
+    if (app == null) {
+      return; // its services have gone with it
+    }
+    Service service = tx.in(app.tenant()).service(app.name()).orElseThrow();
+    if (!app.asleep() && !tx.now().isBefore(app.checked().plus(idle))) {
+      UsageReport usage = platform.servicesOf(app.tenant()).usage(app.name());
+      long count = usage.total().connections();
+      boolean unused = count == app.connections() && usage.total().openConnections() == 0;
+      boolean settled = usage.isComplete() && Platform.stage(service).equals("DONE");
+      app = app.checked(tx.now(), count, unused && settled);
+      tx.put(platform.apps, host, app);
+    }
+    tx.in(app.tenant()).apply(service.spec().withReplicas(app.asleep() ? 0 : app.replicas()));
+    if (!app.asleep()) {
+      tx.callAgainAfter(Duration.between(tx.now(), app.checked().plus(idle)));
+    }
+  }
+}

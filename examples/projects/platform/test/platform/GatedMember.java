@@ -1,0 +1,64 @@
+package platform;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.agent.jvm.JvmTask;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.SwarmNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Scanner;
+
+/**
+ * A process of the platform with apps that a test can stop in each step of a release. A task of
+ * {@code shop:7} adds a line to the file {@code migrate-7} or {@code serve-7}, and then waits while
+ * {@code migrate-7.closed} or {@code serve-7.closed} exists.
+ */
+final class GatedMember {
+  static final int VERSIONS = 500;
+
+  public static void main(String[] args) throws IOException {
+    Path gates = Path.of(args[0]).getParent();
+    JvmImages.Builder images = JvmImages.builder();
+    for (int i = 0; i < VERSIONS; i++) {
+      int version = i;
+      images.image("shop:" + version, task -> run(task, version, gates));
+    }
+    SwarmNode node = Main.start(args, images.build());
+    new Thread(() -> answerTheTest(node)).start();
+    Main.serve(args, node);
+  }
+
+  private static void run(JvmTask task, int version, Path gates) throws Exception {
+    boolean migrates = task.args().contains("migrate");
+    String step = (migrates ? "migrate-" : "serve-") + version;
+    Files.writeString(gates.resolve(step), task.id() + "\n", CREATE, APPEND);
+    while (Files.exists(gates.resolve(step + ".closed")) && !task.stopping()) {
+      Thread.sleep(20);
+    }
+    if (!migrates) {
+      Shop.serve(task, "shop:" + version);
+    }
+  }
+
+  /** Says for each line of the input whether this process leads, and ends with the test's JVM. */
+  private static void answerTheTest(SwarmNode node) {
+    for (Scanner in = new Scanner(System.in); in.hasNextLine(); in.nextLine()) {
+      System.out.println("leads: " + leads(node));
+    }
+    Runtime.getRuntime().halt(0);
+  }
+
+  private static boolean leads(SwarmNode node) {
+    try {
+      Node self = node.swarm().view().node(node.id());
+      return self != null && self.manager() != null && self.manager().leader();
+    } catch (SwarmException noLeader) {
+      return false;
+    }
+  }
+}
