@@ -140,7 +140,7 @@ class CallersTest {
   }
 
   @Test
-  void theHistoryAndTheAuditTrailNameTheCaller() throws Exception {
+  void theHistoryTheAuditTrailAndLinksNameTheCaller() throws Exception {
     fixture.send(ann, "POST", "/services/create", ApiFixture.service("api", 0, "", ""));
     CompletableFuture<AuditEvent> audited = new CompletableFuture<>();
     try (AutoCloseable listening = fixture.swarm.audit().listen(audited::complete)) {
@@ -149,6 +149,7 @@ class CallersTest {
       assertThat(audited.get().actor()).isEqualTo("ann");
     }
     assertThat(fixture.acme.history().ofService("api").get(0).actor()).isEqualTo("ann");
+    assertThat(fixture.reviewed).contains("ann in acme: service", "ann in acme: exec");
   }
 
   @Test

@@ -7,9 +7,11 @@ import io.swarm4j.model.ServiceSpec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 
 /** A small swarm with the scopes {@code acme} and {@code bolt}, and an API that takes tokens. */
@@ -23,6 +25,7 @@ final class TenantFixture implements AutoCloseable {
   final Swarm bolt;
   final EngineApi api;
   final Map<String, Caller> tokens = new ConcurrentHashMap<>();
+  final List<String> reviewed = new CopyOnWriteArrayList<>();
   final Requests requests;
 
   TenantFixture(UnaryOperator<EngineApi.Builder> more) {
@@ -30,6 +33,10 @@ final class TenantFixture implements AutoCloseable {
         Swarm.builder()
             .workers(1)
             .network(false)
+            .admission(
+                request ->
+                    reviewed.add(
+                        request.caller() + " in " + request.scope() + ": " + request.kind()))
             .image(
                 "app",
                 task -> {
