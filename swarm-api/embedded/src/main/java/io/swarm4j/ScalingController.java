@@ -211,7 +211,7 @@ final class ScalingController implements Controller {
       if (!complete || ready.isEmpty() || span.compareTo(INTERVAL.dividedBy(2)) < 0) {
         return OptionalDouble.empty();
       } else if (metric == Metric.CONNECTIONS) {
-        return OptionalDouble.of(ready.values().stream().mapToLong(Usage::openConnections).sum());
+        return OptionalDouble.of(ready.values().stream().mapToDouble(Usage::openConnections).sum());
       }
       long nanos = 0;
       for (Map.Entry<TaskId, Usage> task : ready.entrySet()) {
