@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -72,13 +73,29 @@ final class ContainerProbes {
         source(), new InetSocketAddress(reachedAt(), port), streams, runtime.work());
   }
 
-  /** The host routes into an overlay only what comes from its address there. */
+  /**
+   * Prepares this thread for a connection, and gives its source address. The host routes into an
+   * overlay only what comes from its address there; anything else would leave by its default route.
+   */
   private @Nullable InetAddress source() throws SocketException {
     Ip known = address.get();
-    if (source == null && known != null && runtime.kernel() != null) {
+    KernelNetworking kernel = runtime.kernel();
+    if (known == null || kernel == null) {
+      return null;
+    }
+    kernel.enterHost();
+    if (source == null) {
       source = KernelNetworking.sourceFor(known);
     }
+    if (source == null && isOnOverlay(known)) {
+      throw new NoRouteToHostException("the host has no address on the network of " + known);
+    }
     return source;
+  }
+
+  private boolean isOnOverlay(Ip known) {
+    return context != null
+        && context.task().attachments().stream().anyMatch(each -> each.address().equals(known));
   }
 
   private InetAddress reachedAt() {

@@ -45,6 +45,7 @@ final class KernelNetworking implements ContainerNetworking {
   private final EngineNetworks networks;
   private final CompletableFuture<KernelNode> node;
   private final HostSubnets host;
+  private final Runnable enter;
   private final Object survey = new Object();
   private final Map<TaskId, Set<String>> used = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
@@ -54,7 +55,13 @@ final class KernelNetworking implements ContainerNetworking {
    *
    * @param engine the connection of the runtime whose containers come onto them
    */
-  KernelNetworking(EngineConnection engine, CompletableFuture<KernelNode> node, HostSubnets host) {
+  /** Makes its sockets where {@code enter} takes a thread: in the host's network namespace. */
+  KernelNetworking(
+      EngineConnection engine,
+      CompletableFuture<KernelNode> node,
+      HostSubnets host,
+      Runnable enter) {
+    this.enter = enter;
     this.host = host;
     this.networks = new EngineNetworks(engine);
     this.node = node;
@@ -196,6 +203,11 @@ final class KernelNetworking implements ContainerNetworking {
   /** See {@link KernelNode#proxied}. */
   void proxied(TaskId task, Set<Integer> ports) {
     node.thenAccept(present -> present.proxied(task, ports));
+  }
+
+  /** Takes the calling thread, one of the runtime's own, to where the containers are reached. */
+  void enterHost() {
+    enter.run();
   }
 
   /**

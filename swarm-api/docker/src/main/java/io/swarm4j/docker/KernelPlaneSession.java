@@ -83,7 +83,7 @@ final class KernelPlaneSession {
             .build();
     runtime =
         containers
-            .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets))
+            .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets, enter))
             .build();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     survey = time.newLoop(name + "-routes");

@@ -156,7 +156,8 @@ class TaskCleanupTest {
         on(host)
             .networkingBy(
                 engine ->
-                    new KernelNetworking(engine, new CompletableFuture<>(), new HostSubnets()))
+                    new KernelNetworking(
+                        engine, new CompletableFuture<>(), new HostSubnets(), () -> {}))
             .build()) {
       await(runtime.recover());
 
