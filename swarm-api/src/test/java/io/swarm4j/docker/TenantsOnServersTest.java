@@ -189,7 +189,8 @@ class TenantsOnServersTest {
 
         Said refused = globex.docker("", "service scale -d shop_db=4");
         assertThat(refused.exit()).isNotZero();
-        assertThat(refused.err()).contains("it has 4 tasks", "the request adds 3 tasks");
+        assertThat(refused.err())
+            .contains("at most 5 tasks", "it has 4 tasks", "the request adds 3 tasks");
         assertThat(running(swarm, "edge_router")).containsExactly(router);
         for (SwarmNode node : List.of(manager, one, two)) {
           assertThat(node.local().doctor().check())

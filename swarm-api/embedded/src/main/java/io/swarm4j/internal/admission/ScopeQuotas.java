@@ -82,7 +82,7 @@ final class ScopeQuotas {
             + amount(resource, most)
             + ", the quota of scope "
             + scope.name()
-            + ": it has "
+            + "; it has "
             + amount(resource, before)
             + ", and the request adds "
             + amount(resource, after - before));
