@@ -3,15 +3,12 @@ package platform;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.swarm4j.model.SwarmException;
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.ServerSocket;
-import java.net.Socket;
+import java.io.*;
+import java.net.*;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.*;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.regex.*;
 
 /** Passes each connection to the app that its first request names, and wakes that if it sleeps. */
 final class Router {
@@ -38,10 +35,10 @@ final class Router {
       client.setSoTimeout(60_000);
       String head = head(client.getInputStream());
       Matcher named = HOST.matcher(head.toLowerCase(Locale.ROOT));
-      String host = named.find() ? named.group(1) : "";
+      String host = named.find() ? named.group(1) : "none";
       try (Socket task = connect(host)) {
         if (task == null) {
-          String status = routes.containsKey(host) ? "503 App Unavailable" : "404 No Such App";
+          String status = find(host) != null ? "503 App Unavailable" : "404 No Such App";
           client.getOutputStream().write(("HTTP/1.0 " + status + "\r\n\r\n").getBytes(ISO_8859_1));
           return 0;
         }
@@ -60,7 +57,7 @@ final class Router {
   /** Null if there is no such app, or none of its tasks gets ready in 20 s. */
   private Socket connect(String host) throws InterruptedException {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-    for (App app; (app = routes.get(host)) != null && System.nanoTime() - end < 0; ) {
+    for (App app; (app = find(host)) != null && System.nanoTime() - end < 0; ) {
       try {
         if (app.asleep()) {
           platform.wake(host);
@@ -71,6 +68,12 @@ final class Router {
       }
     }
     return null;
+  }
+
+  /** The map needs no leader, but may not have an app yet that was deployed a moment ago. */
+  private App find(String host) {
+    App known = routes.get(host);
+    return known != null ? known : platform.apps.find(host).map(it -> it.value()).orElse(null);
   }
 
   /** The request line and headers, at most 16 KiB of them. */
