@@ -22,6 +22,7 @@ import io.swarm4j.network.ports.PortKey;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -54,10 +55,17 @@ final class AllocatorState {
   private final LinkedHashSet<NodeId> dirtyNodes = new LinkedHashSet<>();
   private boolean hostsChanged;
 
+  /**
+   * The time of the turn. An address that cooled down between a failed allocation and the look at
+   * how long to wait would wake no waiter.
+   */
+  private Instant now;
+
   /** Takes over what the store says; what is left to do stands in the queues afterwards. */
   AllocatorState(
       AllocatorOptions options, Control control, Transaction tx, Consumer<Transaction> work) {
-    CoolDown coolDown = new CoolDown(options.coolDown(), control::now);
+    now = tx.now();
+    CoolDown coolDown = new CoolDown(options.coolDown(), () -> now);
     networks =
         new NetworkBook(
             new SubnetAllocator(options.foreignRoutes()),
@@ -119,6 +127,7 @@ final class AllocatorState {
 
   /** Takes note of a change, from any source. */
   void absorb(Change change, Transaction tx) {
+    now = tx.now();
     StoreObject latest = change.latest();
     if (latest instanceof Task) {
       absorbTask((Task) change.before(), (Task) change.after(), tx);
@@ -238,6 +247,7 @@ final class AllocatorState {
    * @return whether all is done
    */
   boolean work(Transaction tx) {
+    now = tx.now();
     tasks.startTurn(tx);
     if (hostsChanged) {
       hostsChanged = false;

@@ -27,8 +27,12 @@ import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.testing.Feature;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -348,6 +352,49 @@ class AllocatorTest {
     assertThat(swarm.now(tasks.get(5)).state()).isEqualTo(TaskState.NEW);
     swarm.advance(Duration.ofSeconds(4));
     assertThat(addresses(swarm.now(tasks.get(5)))).isEqualTo(addresses(tasks.get(1)));
+  }
+
+  @Test
+  void anAddressThatCoolsDownInTheMiddleOfATurnIsNotForgotten() {
+    for (int millis = 1; millis <= 10; millis++) {
+      AllocatorOptions options = AllocatorOptions.DEFAULT.withCoolDown(Duration.ofMillis(millis));
+      swarm = new TestSwarm(options, 4096, loop -> new TickingLoop(loop, new AtomicLong()));
+      swarm.overlay("x", "10.0.9.0/29");
+      List<Task> tasks = swarm.tasks(swarm.service(spec("web", "x")), 1, 5);
+
+      swarm.reach(tasks.get(0), TaskState.FAILED);
+      swarm.advance(Duration.ofSeconds(1));
+
+      assertThat(swarm.now(tasks.get(4)).state()).as("%d ms", millis).isEqualTo(TaskState.PENDING);
+    }
+  }
+
+  /** Its clock moves on by a millisecond with each look at it, as a real one may. */
+  private record TickingLoop(Loop loop, AtomicLong looks) implements Loop {
+    @Override
+    public Instant now() {
+      return loop.now().plusMillis(looks.incrementAndGet());
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      loop.execute(task);
+    }
+
+    @Override
+    public Timer schedule(Duration delay, Runnable task) {
+      return loop.schedule(delay, task);
+    }
+
+    @Override
+    public boolean isCurrent() {
+      return loop.isCurrent();
+    }
+
+    @Override
+    public void close() {
+      loop.close();
+    }
   }
 
   @Test

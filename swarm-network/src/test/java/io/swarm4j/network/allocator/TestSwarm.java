@@ -51,6 +51,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** A leader with a store and an allocator, and nothing else: tests play orchestrator and agent. */
 public final class TestSwarm {
@@ -70,8 +71,12 @@ public final class TestSwarm {
   }
 
   TestSwarm(AllocatorOptions options, int fullEntry) {
+    this(options, fullEntry, loop -> loop);
+  }
+
+  TestSwarm(AllocatorOptions options, int fullEntry, UnaryOperator<Loop> wrapping) {
     for (MemoryLog log : MemoryLog.group(MANAGERS)) {
-      Loop loop = time.newLoop("manager");
+      Loop loop = wrapping.apply(time.newLoop("manager"));
       Store store = new Store(loop, new SmallEntries(log, fullEntry));
       Allocator allocator = new Allocator(options);
       ControlLoop control = new ControlLoop(store, loop, Chance.seeded(7), List.of(allocator));
