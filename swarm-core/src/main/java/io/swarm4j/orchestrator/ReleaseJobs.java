@@ -57,6 +57,17 @@ final class ReleaseJobs {
     return first;
   }
 
+  /** Whether none of the runs that count for a hold has begun, as far as that is known here. */
+  static boolean areAhead(State state, Service service, Hold hold) {
+    return hold.firstRuns().entrySet().stream()
+        .allMatch(
+            first -> {
+              Service job = find(state, service, first.getKey());
+              boolean mayBeEarly = job != null && job.spec().effectiveJob().runsAtOnce();
+              return first.getValue() >= nextRun(job) - (mayBeEarly ? 1 : 0);
+            });
+  }
+
   /**
    * Whether a task of a job that a release waits for was told to start. If it is lost with its
    * node, a successor might do its work a second time.

@@ -71,6 +71,19 @@ public final class ServiceWrites {
             : changed);
   }
 
+  /**
+   * Whether a service that a follower has written begins a release without knowing of the last runs
+   * of its jobs. One of those would then count as its own.
+   */
+  public static boolean overlooksRuns(Transaction newest, Service written) {
+    Service present = newest.service(written.id());
+    Hold before = present == null ? null : present.hold();
+    Hold hold = written.hold();
+    return hold != null
+        && (before == null || !before.since().equals(hold.since()))
+        && !ReleaseJobs.areAhead(newest, written, hold);
+  }
+
   /** The service under another spec that belongs to the roll-out in progress. */
   private static Service amend(Transaction tx, Service service, ServiceSpec spec) {
     return withSpec(tx, service, spec).withPreviousVersion(service.previousVersion());

@@ -14,6 +14,7 @@ import io.swarm4j.model.UsageAccount;
 import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
@@ -58,6 +59,7 @@ final class ForwardedWrites implements Reconciler {
     long newest = tx.revision() - 1;
     List<Premise> premises = request.premises();
     if (!writesWhatItRead(tx, request)
+        || overlooksRuns(tx, request)
         || !(premises == null
             ? applyRequest(tx, request)
             : applyTransaction((StoreTransaction) tx, request, premises))) {
@@ -102,6 +104,12 @@ final class ForwardedWrites implements Reconciler {
       tx.put(made);
     }
     return true;
+  }
+
+  private static boolean overlooksRuns(Transaction tx, Write request) {
+    return request.changes().puts().stream()
+        .anyMatch(
+            put -> put instanceof Service service && ServiceWrites.overlooksRuns(tx, service));
   }
 
   /** Whether the objects that a request writes are those that it saw. */
