@@ -69,7 +69,9 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   private void recall(Transaction tx, Service service, SlotKey slot, List<Task> tasks) {
-    tasks.sort(Comparator.comparing(task -> task.meta().createdAt()));
+    // By revision, because the clocks of two leaders may differ.
+    tasks.sort(
+        Comparator.comparingLong(Task::generation).thenComparing(task -> task.meta().createdAt()));
     Task newest = tasks.get(tasks.size() - 1);
     RestartPolicy policy = tx.specOf(newest).task().effectiveRestart();
     RestartHistory history =
