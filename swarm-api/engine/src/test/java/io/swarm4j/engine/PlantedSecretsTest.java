@@ -94,6 +94,7 @@ class PlantedSecretsTest {
           "NetworkAttachmentSpec.network",
           "PortSpec",
           "Dependency",
+          "UpdatePolicy.before",
           "JobSchedule",
           "JobPolicy.required",
           "Placement",
