@@ -4,6 +4,7 @@ import io.grpc.CallOptions;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -45,13 +46,26 @@ public class Orders {
 
   @PostMapping("/orders")
   Order order(@RequestParam String item) throws Exception {
-    CallOptions patient =
-        CallOptions.DEFAULT.withDeadlineAfter(20, TimeUnit.SECONDS).withWaitForReady();
-    int cents =
-        Integer.parseInt(ClientCalls.blockingUnaryCall(prices, Prices.QUOTE, patient, item));
+    int cents = quote(item);
     Order order = new Order(numbers.next(), item, cents);
     database.sql("insert into orders values (:number, :item, :cents)").paramSource(order).update();
     return order;
+  }
+
+  /** A node that has lost power closes no connection, so a silent one has to be given up. */
+  private int quote(String item) {
+    for (int attempt = 1; ; attempt++) {
+      CallOptions patient =
+          CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS).withWaitForReady();
+      try {
+        return Integer.parseInt(ClientCalls.blockingUnaryCall(prices, Prices.QUOTE, patient, item));
+      } catch (StatusRuntimeException unanswered) {
+        if (attempt == 3) {
+          throw unanswered;
+        }
+        prices.enterIdle(); // the next call connects anew
+      }
+    }
   }
 
   @GetMapping("/orders")
