@@ -31,7 +31,9 @@ class DocumentedCodeTest {
       Map.ofEntries(
           Map.entry(
               "README.md",
-              "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects"),
+              "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects "
+                  + TESTS
+                  + "ScopesPageTest.java"),
           Map.entry(
               "docs/admission.md",
               "swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java"),
