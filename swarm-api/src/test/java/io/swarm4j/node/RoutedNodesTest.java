@@ -112,6 +112,7 @@ class RoutedNodesTest {
     Set<String> answers = new TreeSet<>();
     for (int i = 0; i < MOST_CALLS && answers.size() < most; i++) {
       answers.add(caller.ask("call " + address + " " + port));
+      assertThat(answers).as("%s:%d", address, port).doesNotContain("nothing"); // after a minute
     }
     return answers;
   }
