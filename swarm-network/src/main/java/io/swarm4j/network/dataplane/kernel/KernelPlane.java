@@ -164,13 +164,16 @@ public final class KernelPlane implements AutoCloseable {
 
   /**
    * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
-   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}.
+   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}. Meant
+   * to be called periodically: it also ends the helper processes of tasks that have had no change
+   * for several calls.
    *
    * @return whether rules or routes were missing, or out of place
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
     return onLoop(
         () -> {
+          kernel.tasks().closeIdleSessions();
           KernelConfig present = inForce;
           if (present == null) {
             return false;

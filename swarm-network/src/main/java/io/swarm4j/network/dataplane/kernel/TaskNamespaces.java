@@ -22,11 +22,15 @@ import org.slf4j.LoggerFactory;
 final class TaskNamespaces {
   private static final Logger log = LoggerFactory.getLogger(TaskNamespaces.class);
 
+  /** For so many calls of {@link #closeIdleSessions} an unused session stays open. */
+  static final int IDLE_ROUNDS = 6;
+
   private final NamespaceTools host;
 
   /** For tasks whose services have changed: the next change spares the start of a process. */
   private final Map<String, NftChanges> sessions = new TreeMap<>();
 
+  private final Map<String, Integer> idleRounds = new TreeMap<>();
   private boolean movesFlows;
 
   TaskNamespaces(NamespaceTools host) {
@@ -110,9 +114,19 @@ final class TaskNamespaces {
 
   /** Changes nothing in the namespace of a task any more. */
   void forget(String task) {
+    idleRounds.remove(task);
     NftChanges open = sessions.remove(task);
     if (open != null) {
       open.close();
+    }
+  }
+
+  /** Called periodically: a session is a process and a thread, which a quiet task does not need. */
+  void closeIdleSessions() {
+    for (String task : List.copyOf(sessions.keySet())) {
+      if (idleRounds.merge(task, 1, Integer::sum) > IDLE_ROUNDS) {
+        forget(task);
+      }
     }
   }
 
@@ -139,6 +153,7 @@ final class TaskNamespaces {
                 .computeIfAbsent(known.services(), from -> new IdentityHashMap<>())
                 .computeIfAbsent(task.services(), to -> changes(known, task));
         if (!changes.isEmpty()) {
+          idleRounds.remove(task.id());
           unlessGone(
               task.namespace(),
               () ->
@@ -232,5 +247,6 @@ final class TaskNamespaces {
   void close() {
     sessions.values().forEach(NftChanges::close);
     sessions.clear();
+    idleRounds.clear();
   }
 }
