@@ -30,6 +30,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,7 @@ final class KernelPlaneSession {
   private final Loop loop;
   private final Loop survey;
   private final HostSubnets hostSubnets = new HostSubnets();
+  private final AddressChanges addressChanges = new AddressChanges(Path.of("/proc/net"));
   private final KernelPlane plane;
   private final DockerRuntime runtime;
   private final AddressHolders holders = new AddressHolders();
@@ -118,7 +120,12 @@ final class KernelPlaneSession {
     try {
       List<Subnet> routes = KernelPlane.hostRoutes(namespace);
       hostSubnets.routes(routes);
-      hostSubnets.addresses(KernelPlane.hostAddresses(namespace));
+      Runnable list = () -> hostSubnets.addresses(KernelPlane.hostAddresses(namespace));
+      if (namespace.equals(NetworkNamespace.OWN)) {
+        addressChanges.ifChanged(list);
+      } else {
+        list.run();
+      }
       pause = pause.plusMillis(routes.size());
     } catch (KernelException unreadable) {
       LOG.debug("the routes of the host are read again", unreadable);
