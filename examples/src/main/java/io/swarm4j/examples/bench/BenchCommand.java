@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     description =
         "Measures the engine and compares it with its targets. Without a name it runs all benchmarks"
-            + " except docker, failover, handover, loss-drain, node and sessions.")
+            + " except docker, failover, footprint, handover, loss-drain, node and sessions.")
 public final class BenchCommand implements Callable<Integer> {
   private static final Logger LOG = LoggerFactory.getLogger(BenchCommand.class);
 
@@ -31,7 +31,7 @@ public final class BenchCommand implements Callable<Integer> {
       description =
           "start, create, scale, place, place-large, heap, logs, commit, snapshot, failover,"
               + " handover, sessions, lb, health, dns, api, metrics, usage, kernel, update, move, loss, loss-drain,"
-              + " sim-case, sim-day, sim-large, node, docker")
+              + " sim-case, sim-day, sim-large, node, footprint, docker")
   private List<String> names = new ArrayList<>();
 
   @Option(

@@ -37,6 +37,7 @@ enum Benchmark {
   SIM_DAY(SimBench::day),
   SIM_LARGE(SimBench::large),
   NODE(NodeBench::run),
+  FOOTPRINT(FootprintBench::run),
   DOCKER(DockerBench::run);
 
   private final Function<Extent, List<Measurement>> run;
@@ -56,6 +57,7 @@ enum Benchmark {
   boolean isOnRequest() {
     return this == DOCKER
         || this == NODE
+        || this == FOOTPRINT
         || this == FAILOVER
         || this == HANDOVER
         || this == SESSIONS
@@ -70,11 +72,11 @@ enum Benchmark {
         .filter(each -> !each.isInstalled())
         .map(Program::toString)
         .forEach(missing::add);
-    if ((this == KERNEL || this == NODE || this == DOCKER)
+    if ((this == KERNEL || this == NODE || this == FOOTPRINT || this == DOCKER)
         && !Files.isWritable(Path.of("/proc/sys/kernel/hostname"))) {
       missing.add("Linux and root");
     }
-    if (this == NODE && NodeBench.archive().isEmpty()) {
+    if ((this == NODE || this == FOOTPRINT) && NodeBench.archive().isEmpty()) {
       missing.add("the archive that ./mvnw package makes");
     }
     return missing;

@@ -70,10 +70,16 @@ final class NodeBench {
   }
 
   private static String install(Path folder) {
+    String program = unpack(folder);
+    TestBed.execute(List.of(program, "prepare"));
+    return program;
+  }
+
+  /** Unpacks the archive; returns its {@code bin/swarm4j}. */
+  static String unpack(Path folder) {
     String archive = archive().orElseThrow().toString();
     String program = folder.resolve("bin/swarm4j").toString();
     TestBed.execute(List.of("tar", "-xzf", archive, "-C" + folder, "--strip-components=1"));
-    TestBed.execute(List.of(program, "prepare"));
     return program;
   }
 
