@@ -1,0 +1,125 @@
+package io.swarm4j.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The flags that {@code bin/swarm4j} chooses, on a machine whose files the test writes. */
+@Timeout(120)
+@EnabledOnOs(OS.LINUX)
+class LauncherSizingTest {
+  private static final String SERIAL = "-XX:+UseSerialGC";
+  private static final String CLIENT_COMPILER = "-XX:TieredStopAtLevel=1";
+
+  @TempDir Path home;
+
+  @BeforeEach
+  void installOnALargeMachine() throws IOException {
+    write(
+        "bin/swarm4j",
+        Files.readString(InstalledNodeTest.ARCHIVE.resolve("bin/swarm4j"))
+            .replace("/proc/", "proc/")
+            .replace("/sys/", "sys/"));
+    write("lib/swarm4j.jar", "");
+    assertThat(write("jdk/bin/java", "#!/bin/sh\necho \"$@\"\n").toFile().setExecutable(true))
+        .isTrue();
+    write("proc/meminfo", "MemTotal:       16000000 kB\n");
+    write("worker/node.properties", "format=1\nraft=\npeers=\n");
+    write("manager/node.properties", "format=1\nraft=10.0.0.7:2378\npeers=\n");
+  }
+
+  private Path write(String file, String text) throws IOException {
+    Files.createDirectories(home.resolve(file).getParent());
+    return Files.writeString(home.resolve(file), text);
+  }
+
+  private List<String> flags(String arguments, Map<String, String> variables) throws Exception {
+    List<String> command = new ArrayList<>(List.of("sh", "bin/swarm4j", "node"));
+    command.addAll(List.of(arguments.split(" ")));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
+    builder.environment().keySet().retainAll(List.of("PATH"));
+    builder.environment().put("JAVA_HOME", home.resolve("jdk").toString());
+    builder.environment().putAll(variables);
+    Process process = builder.start();
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(said).isZero();
+    return List.of(said.strip().split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--data worker, true",
+    "--data=worker, true",
+    "--config node.conf, true",
+    "--config=node.conf --data manager, false",
+    "--data manager --role worker, false",
+    "--data new --role worker, true",
+    "--data new --init, false",
+    "--config missing.conf, false"
+  })
+  void aWorkerIsSmallAndNoRoleHasAHeapLimitOfItsOwn(String arguments, boolean small)
+      throws Exception {
+    write("node.conf", "#data = manager\r\ndata-plane = kernel\r\n data = 'worker' # here\r\n");
+
+    List<String> flags = flags(arguments, Map.of());
+
+    assertThat(flags.contains(SERIAL)).isEqualTo(small);
+    assertThat(flags).noneMatch(flag -> flag.matches("-Xmx.*|.*MaxRAM.*"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "proc/meminfo, MemTotal: 1000000 kB, true",
+    "sys/fs/cgroup/slice/unit/memory.max, 1073741824, true",
+    "sys/fs/cgroup/slice/memory.max, 1073741824, true",
+    "sys/fs/cgroup/slice/unit/memory.max, max, false",
+    "sys/fs/cgroup/memory/memory.limit_in_bytes, 1073741824, true",
+    "sys/fs/cgroup/memory/old/memory.limit_in_bytes, 9223372036854771712, false"
+  })
+  void aManagerIsSmallWhereMemoryIsScarce(String file, String text, boolean small)
+      throws Exception {
+    write("proc/self/cgroup", "4:memory:/old\n1:cpu:/\n0::/slice/unit\n");
+    write(file, text + "\n");
+
+    assertThat(flags("--data manager", Map.of()).contains(SERIAL)).isEqualTo(small);
+  }
+
+  @Test
+  void aNodeThatCarriesTrafficKeepsTheOptimizingCompiler() throws Exception {
+    assertThat(flags("--data worker", Map.of())).doesNotContain(CLIENT_COMPILER);
+    assertThat(flags("--data worker", Map.of("SWARM_DATA_PLANE", "kernel")))
+        .contains(CLIENT_COMPILER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SWARM_JAVA_OPTS, -XX:+UseG1GC, -XX:+UseSerialGC",
+    "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:NewRatio=5",
+    "JDK_JAVA_OPTIONS, -Xms1g, -Xms48m",
+    "JDK_JAVA_OPTIONS, @flags, -XX:+UseSerialGC",
+    "SWARM_JAVA_OPTS, -Xmx40m, -Xms48m",
+    "SWARM_JAVA_OPTS, -XX:MinHeapFreeRatio=50, -XX:MaxHeapFreeRatio=40",
+    "JAVA_TOOL_OPTIONS, -XX:TieredStopAtLevel=4, -XX:TieredStopAtLevel=1"
+  })
+  void theOperatorsFlagsWin(String variable, String own, String leftOut) throws Exception {
+    String worker = "--data worker --data-plane kernel";
+
+    assertThat(flags(worker, Map.of(variable, "-Xmx2g -Dmail=a@b"))).contains(leftOut);
+    assertThat(flags(worker, Map.of(variable, own))).doesNotContain(leftOut);
+  }
+}
