@@ -39,11 +39,20 @@ import org.jspecify.annotations.Nullable;
  * routing.
  *
  * <p>Which slot a new connection gets is a matter of turns; those that exist are known to
- * connection tracking and stay where they are, but see {@link StaleFlows}. Published ports are of
- * IPv4 alone. Immutable.
+ * connection tracking and stay where they are, but see {@link StaleFlows}. A counter belongs to a
+ * rule, so each entry that takes turns has a chain of its own. Published ports are of IPv4 alone.
+ * Immutable.
+ *
+ * @param turns the rule that counts the turns of an entry, by the name of its chain
  */
-record NatTable(Family family, Map<String, Map<String, String>> elements) {
+record NatTable(
+    Family family, Map<String, Map<String, String>> elements, Map<String, String> turns) {
   static final String NAME = "swarm4j";
+
+  /** One in which no entry takes turns. */
+  NatTable(Family family, Map<String, Map<String, String>> elements) {
+    this(family, elements, Map.of());
+  }
 
   /** An address family, by the words that nft has for it. */
   enum Family {
@@ -161,8 +170,8 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           + " fib saddr type != local masquerade";
 
   /**
-   * Marks the maps of entries with weights, as in {@code vip100random}. Their slot is drawn: the
-   * turns of a map are shared by all its entries, so that one of them may never get some slots.
+   * Marks the maps of entries with weights, as in {@code vip100random}. Their slot is drawn: by
+   * turns, an endpoint would get its whole share in a row.
    */
   private static final String RANDOM = "random";
 
@@ -287,6 +296,10 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
     return "0:" + Integer.toHexString(slot + 1);
   }
 
+  private static String nextSlot(String choice) {
+    return "meta priority set numgen " + choice + " offset 1 ";
+  }
+
   /** Protocol and number of a port, as nft lists them. */
   static String key(PublishedPort port) {
     return protocol(port.protocol()) + " . " + port.port();
@@ -305,13 +318,14 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
   private static final class Elements {
     final Family family;
     final Map<String, Map<String, String>> byMap = new TreeMap<>();
+    final Map<String, String> turns = new TreeMap<>();
 
     Elements(Family family) {
       this.family = family;
     }
 
     NatTable table() {
-      return new NatTable(family, byMap);
+      return new NatTable(family, byMap, turns);
     }
 
     void put(String map, String key, String value) {
@@ -346,7 +360,12 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
               + slots
               + (owners.isEmpty() ? "" : RANDOM)
               + (protocol == null ? "" : "_" + protocol.name().toLowerCase(Locale.ROOT));
-      put(kind.map, key, "goto " + map);
+      String chain = map;
+      if (owners.isEmpty() && slots > 1) {
+        chain = "turns_" + key.replace(" . ", "_").replace('.', '_').replace(':', '_');
+        turns.put(chain, nextSlot("inc mod " + slots) + "goto " + map);
+      }
+      put(kind.map, key, "goto " + chain);
       for (int slot = 0; slot < slots; slot++) {
         int owner = owners.isEmpty() ? slot % endpoints.size() : owners.get(slot);
         put(map, key + " . " + priority(slot), endpoints.get(owner));
@@ -434,18 +453,43 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
       if (kind.hasSlotsIn(map)) {
         String[] rest = map.substring(kind.map.length()).split("_", -1);
         String protocol = rest.length > 1 ? "meta l4proto " + rest[1] + " " : "";
-        String choice =
-            rest[0].endsWith(RANDOM)
-                ? "random mod " + rest[0].replace(RANDOM, "")
-                : "inc mod " + rest[0];
-        String nextSlot = "meta priority set numgen " + choice + " offset 1 ";
+        String slot = ""; // set by the entry's own chain
+        if (rest[0].endsWith(RANDOM)) {
+          slot = nextSlot("random mod " + rest[0].replace(RANDOM, ""));
+        } else if (rest[0].equals("1")) {
+          slot = nextSlot("inc mod 1");
+        }
         String steer = kind == Kind.VIP ? "" : Steering.MARK + " ";
         String lookup = " " + kind.key(family) + " . meta priority map @" + map;
         String type = kind.keyType(family) + " . classid : " + kind.endpointType(family);
         add("map", map, " { type " + type + "; }", commands);
-        add("chain", map, "", commands);
-        commands.add("flush chain " + family.table() + " " + map);
-        add("rule", map, protocol + nextSlot + steer + kind.translation(family) + lookup, commands);
+        emptyChain(map, commands);
+        add("rule", map, protocol + slot + steer + kind.translation(family) + lookup, commands);
+      }
+    }
+  }
+
+  /** Makes a chain, or empties the one that is there. */
+  private void emptyChain(String name, List<String> commands) {
+    add("chain", name, "", commands);
+    commands.add("flush chain " + family.table() + " " + name);
+  }
+
+  /**
+   * A chain that is out of use stays, empty, for the next entry with its key: older kernels refuse
+   * to delete it together with the element that leads to it.
+   */
+  private void changeTurns(NatTable next, List<String> commands) {
+    next.turns.forEach(
+        (chain, rule) -> {
+          if (!rule.equals(turns.get(chain))) {
+            emptyChain(chain, commands);
+            add("rule", chain, rule, commands);
+          }
+        });
+    for (String chain : turns.keySet()) {
+      if (!next.turns.containsKey(chain)) {
+        emptyChain(chain, commands);
       }
     }
   }
@@ -489,6 +533,7 @@ record NatTable(Family family, Map<String, Map<String, String>> elements) {
           removed.addAll(family.elements("delete", map, stale));
         });
     List<String> commands = new ArrayList<>(made);
+    changeTurns(next, commands);
     commands.addAll(removed);
     commands.addAll(added);
     return commands;

@@ -18,6 +18,8 @@ import io.swarm4j.testing.Surroundings;
 import io.swarm4j.time.RealTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -168,6 +170,45 @@ class KernelPlaneTest {
         .containsExactly("a", "b");
     assertThat(diagnose(0, false)).isEmpty();
     assertThat(diagnose(1, false)).isEmpty();
+  }
+
+  @Test
+  void entriesThatAreCalledAlternatelyEachReachAllTheirEndpoints() throws Exception {
+    serve(2, A, B);
+    Ip other = Ip.parse("10.0.9.9");
+    KernelConfig usual = config(3, 0, List.of(A, B));
+    List<Target> targets = usual.published().get(0).targets();
+    apply(
+        0,
+        usual
+            .withPublished(
+                List.of(
+                    new PublishedPort(null, Protocol.TCP, 8080, targets),
+                    new PublishedPort(null, Protocol.TCP, 8081, targets),
+                    new PublishedPort(Hosts.address(1), Protocol.TCP, 8082, targets),
+                    new PublishedPort(Hosts.address(1), Protocol.TCP, 8083, targets)))
+            .withTasks(
+                List.of(
+                    new LocalTask(
+                        A.toString(),
+                        hosts.namespace("a"),
+                        List.of(
+                            new VirtualService(VIP, List.of(A, B)),
+                            new VirtualService(other, List.of(A, B)))))));
+
+    Map<Object, Set<String>> answers = new HashMap<>();
+    for (int round = 0; round < 2; round++) {
+      for (Ip address : List.of(VIP, other)) {
+        answers.computeIfAbsent(address, any -> new HashSet<>()).add(hosts.get("a", address, 80));
+      }
+      for (int port = 8080; port <= 8083; port++) {
+        String answer = hosts.get("ext", Hosts.address(1), port);
+        answers.computeIfAbsent(port, any -> new HashSet<>()).add(answer);
+      }
+    }
+
+    assertThat(answers.values()).containsOnly(Set.of("a", "b"));
+    assertThat(diagnose(0, false)).isEmpty();
   }
 
   @Test

@@ -33,7 +33,8 @@ class NatTableTest {
   void everyEndpointGetsAboutItsShareOfTheSlots(int endpoints) {
     Map<String, Map<String, String>> elements = serving(endpoints).elements();
     int slots = Slots.of(endpoints);
-    assertThat(elements.get("vip")).isEqualTo(Map.of("10.0.9.2", "goto vip" + slots));
+    assertThat(elements.get("vip"))
+        .isEqualTo(Map.of("10.0.9.2", slots == 1 ? "goto vip1" : "goto turns_10_0_9_2"));
     Map<String, Integer> shares = new TreeMap<>();
     elements.get("vip" + slots).values().forEach(who -> shares.merge(who, 1, Integer::sum));
     assertThat(shares).hasSize(endpoints);
@@ -59,6 +60,20 @@ class NatTableTest {
   }
 
   @Test
+  void theCounterOfAnEntryFollowsItsNumberOfSlots() {
+    String flush = "flush chain ip swarm4j turns_10_0_9_2";
+
+    assertThat(serving(2).changesTo(serving(3)))
+        .containsSequence(
+            flush,
+            "add rule ip swarm4j turns_10_0_9_2 meta priority set numgen inc mod 3 offset 1"
+                + " goto vip3");
+    assertThat(serving(17).changesTo(serving(18))).doesNotContain(flush);
+    assertThat(serving(2).changesTo(serving(1)))
+        .contains(flush, "add element ip swarm4j vip { 10.0.9.2 : goto vip1 }");
+  }
+
+  @Test
   void aVirtualAddressThatNobodyServesIsRefused() {
     assertThat(serving(0).elements()).isEqualTo(Map.of("unserved", Map.of("10.0.9.2", "")));
   }
@@ -80,9 +95,10 @@ class NatTableTest {
         .allMatch(command -> command.contains("table ip6 ") || command.contains(" ip6 swarm4j "))
         .contains(
             "add map ip6 swarm4j vip2 { type ipv6_addr . classid : ipv6_addr; }",
-            "add rule ip6 swarm4j vip2 meta priority set numgen inc mod 2 offset 1"
-                + " dnat to ip6 daddr . meta priority map @vip2",
-            "add element ip6 swarm4j vip { fd00::2 : goto vip2 }",
+            "add rule ip6 swarm4j turns_fd00__2 meta priority set numgen inc mod 2 offset 1"
+                + " goto vip2",
+            "add rule ip6 swarm4j vip2 dnat to ip6 daddr . meta priority map @vip2",
+            "add element ip6 swarm4j vip { fd00::2 : goto turns_fd00__2 }",
             "add element ip6 swarm4j vip2 { fd00::2 . 0:1 : fd00::3, fd00::2 . 0:2 : fd00::4 }");
     assertThat(NatTable.ofTask(Family.V6, List.of()).isEmpty()).isTrue();
   }
