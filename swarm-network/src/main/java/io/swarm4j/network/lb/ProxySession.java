@@ -429,6 +429,7 @@ final class ProxySession {
     if (from.outputEnded()) {
       close(false);
     } else {
+      from.ignore(Watch.READ); // a system call, which a socket that is closed now does not need
       to.shutdownOutput();
     }
   }

@@ -80,7 +80,6 @@ final class ProxySocket implements Watcher {
 
   void endInput() {
     inputEnded = true;
-    ignore(Watch.READ);
   }
 
   boolean outputEnded() {
