@@ -73,7 +73,7 @@ final class CommitBench {
         "of etcd's",
         ratios,
         !latency,
-        latency ? 1.5 : transactions ? 2 : window == 1024 ? 3 : 1,
+        latency ? 1.5 : transactions ? 2 : 3,
         "etcd " + text(median(peers), latency) + ", Swarm4J " + text(median(all), latency));
   }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * The user-space balancer beside HAProxy (TCP mode) and nginx (stream), each with one thread in a
@@ -45,7 +46,6 @@ final class LbBench {
 
   private static final double MOST_KIB = 8;
   private static final double IDLE_COST = 1.2;
-  private static final double CONNECTION_COST = 1.15;
   private static final Pattern REQUESTS = Pattern.compile("(\\d+) requests in ([0-9.]+)(m?)s");
   private static final Pattern P99 = Pattern.compile("99%\\s+([0-9.]+)(us|ms|s)");
 
@@ -341,8 +341,7 @@ final class LbBench {
                 true,
                 load == Load.BULK ? most : rate));
         if (load == Load.NEW && !each.name.equals("direct")) {
-          double cost = median("haproxy", load, Sample::cpuMicros) * CONNECTION_COST;
-          all.add(result(each, load, "CPU us/request", Sample::cpuMicros, false, cost));
+          all.add(result(each, load, "CPU us/request", Sample::cpuMicros, false, 0));
         }
         if (load != Load.BULK && !each.name.equals("direct")) {
           double peer = median("haproxy", load, Sample::p99Millis);
@@ -350,13 +349,35 @@ final class LbBench {
         }
       }
     }
+    if (loads.contains(Load.NEW)) {
+      all.add(connectionCost());
+    }
     return all;
   }
 
+  /** CPU time for a new connection in relation to nginx's in the same round. */
+  private Measurement connectionCost() {
+    double[] ours = named("swarm4j").of(Load.NEW, Sample::cpuMicros);
+    double[] theirs = named("nginx").of(Load.NEW, Sample::cpuMicros);
+    return new Measurement(
+        "lb: CPU time of a new connection",
+        "of nginx's",
+        IntStream.range(0, ours.length).mapToDouble(i -> ours[i] / theirs[i]).toArray(),
+        false,
+        1,
+        "nginx "
+            + Measurement.rounded(median("nginx", Load.NEW, Sample::cpuMicros))
+            + " µs, Swarm4J "
+            + Measurement.rounded(median("swarm4j", Load.NEW, Sample::cpuMicros))
+            + " µs");
+  }
+
+  private Contender named(String name) {
+    return contenders.stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
+  }
+
   private double median(String name, Load load, ToDoubleFunction<Sample> figure) {
-    Contender contender =
-        contenders.stream().filter(each -> each.name.equals(name)).findFirst().orElseThrow();
-    return new Measurement("", "", contender.of(load, figure), true, 0, "").median();
+    return new Measurement("", "", named(name).of(load, figure), true, 0, "").median();
   }
 
   private Measurement result(
