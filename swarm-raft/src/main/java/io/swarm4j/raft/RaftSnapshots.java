@@ -22,7 +22,6 @@ import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
-import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +66,7 @@ final class RaftSnapshots implements AutoCloseable {
   /** Each term has a file of its own, which delays a start as much as these bytes of entries. */
   private static final int TERM_BYTES = 4096;
 
-  private final SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
+  private final SnapshotStorage storage = new SnapshotStorage();
   private final SnapshotFile format;
   private final ThreadFactory threads;
   private final long after;

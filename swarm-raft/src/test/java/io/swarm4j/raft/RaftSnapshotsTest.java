@@ -11,6 +11,7 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.VirtualTime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -141,6 +142,20 @@ class RaftSnapshotsTest {
         assertThat(compactions.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
         assertThat(after.newestIndex()).isEqualTo(1);
       }
+    }
+  }
+
+  @Test
+  void aFileInTheFolderIsNoSnapshotBeforeItIsReportedAsComplete(@TempDir Path folder)
+      throws Exception {
+    try (RaftStorage raft = storage(folder)) {
+      snapshots.open(raft);
+      Files.createFile(snapshots.folder().resolve("snapshot.1_7"));
+      assertThat(snapshots.storage().getLatestSnapshot()).isNull();
+
+      snapshots.reopen();
+
+      assertThat(snapshots.newestIndex()).isEqualTo(7);
     }
   }
 
