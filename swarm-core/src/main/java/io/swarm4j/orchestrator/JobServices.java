@@ -167,7 +167,7 @@ final class JobServices {
           slots.alive++;
         }
         alive = true;
-      } else if (last == null || !task.meta().createdAt().isBefore(last.meta().createdAt())) {
+      } else if (last == null || Takeovers.OLDEST_FIRST.compare(task, last) >= 0) {
         last = task;
       }
     }

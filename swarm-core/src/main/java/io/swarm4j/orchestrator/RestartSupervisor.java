@@ -17,7 +17,6 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -69,9 +68,7 @@ public final class RestartSupervisor implements Reconciler {
   }
 
   private void recall(Transaction tx, Service service, SlotKey slot, List<Task> tasks) {
-    // By revision, because the clocks of two leaders may differ.
-    tasks.sort(
-        Comparator.comparingLong(Task::generation).thenComparing(task -> task.meta().createdAt()));
+    tasks.sort(Takeovers.OLDEST_FIRST);
     Task newest = tasks.get(tasks.size() - 1);
     RestartPolicy policy = tx.specOf(newest).task().effectiveRestart();
     RestartHistory history =

@@ -14,6 +14,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -33,6 +34,10 @@ import java.util.Set;
  */
 @Internal
 public final class Takeovers {
+  /** Tasks by the revision that made them, because the clocks of two leaders may differ. */
+  static final Comparator<Task> OLDEST_FIRST =
+      Comparator.comparingLong(Task::generation).thenComparing(task -> task.meta().createdAt());
+
   private final PendingStarts starts;
 
   /** Prepared tasks that wait for other services, or until their own may miss one more task. */
@@ -77,16 +82,14 @@ public final class Takeovers {
    * @param slot all tasks of the slot; there is one at least
    */
   public static Task last(List<Task> slot) {
-    Task newest = slot.get(0);
+    Task last = slot.get(0);
     for (Task task : slot) {
-      if (!task.meta().createdAt().isBefore(newest.meta().createdAt())) {
-        newest = task; // of those made at the same time the last one
+      if (OLDEST_FIRST.compare(task, last) >= 0) {
+        last = task; // of those made in the same revision the last one
       }
     }
-    Task last = newest;
     for (Task task : slot) {
-      if (RestartHistory.endedByItself(task)
-          && task.meta().updatedAt().isAfter(last.meta().updatedAt())) {
+      if (RestartHistory.endedByItself(task) && task.meta().version() > last.meta().version()) {
         last = task;
       }
     }
