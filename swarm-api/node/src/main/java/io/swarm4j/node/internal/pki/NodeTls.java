@@ -14,7 +14,6 @@ import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
 import io.swarm4j.time.Time;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
@@ -24,23 +23,16 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
-import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolNames;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.JdkSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,12 +49,13 @@ public final class NodeTls {
 
   private static final String ALIAS = "node";
   private static final String TLS = "TLSv1.3";
-  private static final ApplicationProtocolConfig HTTP2 =
-      new ApplicationProtocolConfig(
-          ApplicationProtocolConfig.Protocol.ALPN,
-          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
-          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
-          ApplicationProtocolNames.HTTP_2);
+
+  /**
+   * The BoringSSL that the managers' log needs anyway: a handshake of Java 17 takes several times
+   * as long, which decides whether thousands of nodes can connect at once. Workers can do without.
+   */
+  private static final SslProvider PROVIDER =
+      OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
 
   private NodeTls() {}
 
@@ -71,27 +64,11 @@ public final class NodeTls {
     NodeCredentials credentials();
   }
 
-  /**
-   * For a manager that is called. Made by hand: the builder of server contexts reads a key of its
-   * own for a check that concerns clients, which takes half a second the first time.
-   */
+  /** For a node that is called. */
   public static SslContext server(Source own) {
-    try {
-      SSLContext context = SSLContext.getInstance(TLS);
-      context.init(
-          new KeyManager[] {new OwnKey(own)}, new TrustManager[] {new JudgedLater()}, null);
-      return new JdkSslContext(
-          context,
-          false,
-          Http2SecurityUtil.CIPHERS,
-          SupportedCipherSuiteFilter.INSTANCE,
-          HTTP2,
-          ClientAuth.OPTIONAL,
-          new String[] {TLS},
-          false);
-    } catch (GeneralSecurityException unfit) {
-      throw new SwarmException("TLS cannot be set up", unfit);
-    }
+    return build(
+        SslContextBuilder.forServer(new OwnKey(own)).clientAuth(ClientAuth.OPTIONAL),
+        new JudgedLater());
   }
 
   /** For a node that is part of a swarm. */
@@ -120,12 +97,16 @@ public final class NodeTls {
 
   private static SslContext client(
       @Nullable X509ExtendedKeyManager key, X509ExtendedTrustManager trust) {
+    SslContextBuilder builder = SslContextBuilder.forClient();
+    return build(key == null ? builder : builder.keyManager(key), trust);
+  }
+
+  private static SslContext build(SslContextBuilder builder, X509ExtendedTrustManager trust) {
     try {
-      SslContextBuilder builder =
-          GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
-              .protocols(TLS)
-              .trustManager(trust);
-      return (key == null ? builder : builder.keyManager(key)).build();
+      return GrpcSslContexts.configure(builder, PROVIDER)
+          .protocols(TLS)
+          .trustManager(trust)
+          .build();
     } catch (SSLException unfit) {
       throw new SwarmException("TLS cannot be set up", unfit);
     }
