@@ -2,12 +2,15 @@ package io.swarm4j.assembly.internal;
 
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.ManagerStatus;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,7 @@ public final class ManagerRoster implements Reconciler {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   private final Function<Node, @Nullable ManagerStatus> observation;
+  private final Set<NodeId> managers = new LinkedHashSet<>();
   private @Nullable Control control;
 
   /** Asks {@code observation} about each manager, on the leader's loop; null changes nothing. */
@@ -27,13 +31,14 @@ public final class ManagerRoster implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
+    tx.nodes().stream().filter(node -> node.manager() != null).map(Node::id).forEach(managers::add);
     look(tx);
   }
 
   private void look(Transaction tx) {
     Control present = control;
     if (present != null) {
-      tx.nodes().forEach(node -> keep(tx, node));
+      List.copyOf(managers).forEach(id -> keep(tx, id));
       present.after(PERIOD, this::look);
     }
   }
@@ -42,16 +47,19 @@ public final class ManagerRoster implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Node node) {
-        Node newest = tx.node(node.id());
-        if (newest != null) {
-          keep(tx, newest);
-        }
+        keep(tx, node.id());
       }
     }
   }
 
-  private void keep(Transaction tx, Node node) {
-    ManagerStatus now = node.manager() == null ? null : observation.apply(node);
+  private void keep(Transaction tx, NodeId id) {
+    Node node = tx.node(id);
+    if (node == null || node.manager() == null) {
+      managers.remove(id);
+      return;
+    }
+    managers.add(id);
+    ManagerStatus now = observation.apply(node);
     if (now != null && !now.equals(node.manager())) {
       tx.put(node.withManager(now));
     }
@@ -60,5 +68,6 @@ public final class ManagerRoster implements Reconciler {
   @Override
   public void end() {
     control = null;
+    managers.clear();
   }
 }
