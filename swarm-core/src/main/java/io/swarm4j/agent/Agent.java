@@ -48,9 +48,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
-  private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+
   private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
-  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(8);
 
   /** When a beat is repeated, unless its answer names another time. */
   private static final Duration UNANSWERED_BEAT = Duration.ofSeconds(5);
@@ -73,7 +72,7 @@ public final class Agent implements AutoCloseable {
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
-  private final Chance chance;
+  private final Backoff backoff;
   private final Managers managers;
   private final NameResolver names;
   private final NodeMeter meter;
@@ -95,13 +94,11 @@ public final class Agent implements AutoCloseable {
   private Instant asked;
   private long soughtTerm;
   private boolean toldOfElections;
-  private int unansweredRegistrations;
   private boolean closing;
   private @Nullable CompletableFuture<Void> allHeard;
   private ToManager.@Nullable Report unheard;
   private boolean unheardForABeat;
   private boolean reportPlanned;
-  private Duration backoff = Duration.ZERO;
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
   private Timer retry = Timer.NONE;
@@ -133,7 +130,7 @@ public final class Agent implements AutoCloseable {
     this.fencing = new SelfFencing(loop);
     this.lease = new NodeLease(loop, this::leaseExpired);
     this.asked = loop.now();
-    this.chance = chance;
+    this.backoff = new Backoff(chance);
     this.managers = managers;
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
@@ -249,6 +246,7 @@ public final class Agent implements AutoCloseable {
       return;
     }
     long mine = ++connection;
+    Instant begun = loop.now();
     try {
       ToManager first = outage.isPresent() ? new ToManager.Unfit(node, outage.get()) : register();
       Managers.Link fresh =
@@ -260,15 +258,15 @@ public final class Agent implements AutoCloseable {
                           hear(message);
                         }
                       }),
-              () -> loop.execute(() -> lost(mine, "connection closed")));
+              () -> loop.execute(() -> connectionClosed(mine, begun)));
       link = fresh;
       fresh.send(first);
       heartbeat.cancel();
       heartbeat =
           loop.schedule(
-              registrationLimit(),
+              backoff.limit(lease.timing()),
               () -> {
-                unansweredRegistrations++;
+                backoff.timedOut();
                 lost(mine, "no answer to the registration");
               });
     } catch (RuntimeException unreachable) {
@@ -276,16 +274,6 @@ public final class Agent implements AutoCloseable {
       hangUp();
       retryLater();
     }
-  }
-
-  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
-  private Duration registrationLimit() {
-    FailoverTiming timing = lease.timing();
-    Duration limit =
-        timing == null
-            ? LONGEST_BACKOFF
-            : timing.lease().multipliedBy(1L + unansweredRegistrations);
-    return limit.compareTo(LONGEST_BACKOFF) < 0 ? limit : LONGEST_BACKOFF;
   }
 
   /**
@@ -299,8 +287,7 @@ public final class Agent implements AutoCloseable {
           if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
             soughtTerm = term;
             retry.cancel();
-            backoff = Duration.ZERO;
-            unansweredRegistrations = 0;
+            backoff.reset();
             hangUp();
             connect();
           }
@@ -322,6 +309,13 @@ public final class Agent implements AutoCloseable {
         node, described, address, new ToManager.Inventory(live), meter.remembered());
   }
 
+  private void connectionClosed(long which, Instant begun) {
+    if (which == connection && !hasSession()) {
+      backoff.closedAfter(Duration.between(begun, loop.now()));
+    }
+    lost(which, "connection closed");
+  }
+
   private void lost(long which, String why) {
     if (which != connection || closed) {
       return;
@@ -329,6 +323,12 @@ public final class Agent implements AutoCloseable {
     LOG.debug("node {}: session lost: {}", node, why);
     hangUp();
     retryLater();
+  }
+
+  /** For a reason of this node alone, so it need not give way to others. */
+  private void reconnect(String why) {
+    backoff.spreadOver(null);
+    lost(connection, why);
   }
 
   private void hangUp() {
@@ -351,12 +351,8 @@ public final class Agent implements AutoCloseable {
   }
 
   private void retryLater() {
-    Duration longer = FIRST_BACKOFF.plus(backoff.multipliedBy(2));
-    FailoverTiming timing = lease.timing();
-    Duration longest = timing == null ? LONGEST_BACKOFF : timing.reconnect().dividedBy(2);
-    backoff = longer.compareTo(longest) > 0 ? longest : longer;
     retry.cancel();
-    retryAfter(chance.between(Duration.ZERO, backoff));
+    retryAfter(backoff.next(lease.timing()));
   }
 
   /** The end of an outage of the runtime cuts the wait short. */
@@ -384,6 +380,7 @@ public final class Agent implements AutoCloseable {
       renewLease(
           heard.failover(), heard.unconfirmed(), Objects.requireNonNullElse(heard.sent(), asked));
       unansweredBeats = 0;
+      backoff.spreadOver(heard.spread());
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
@@ -466,12 +463,11 @@ public final class Agent implements AutoCloseable {
     expelled = false;
     fencing.answered(asked);
     renewLease(registered.failover(), registered.unconfirmed(), asked);
-    unansweredRegistrations = 0;
     session = registered.session();
     streams =
         new TaskStreams(loop, session, this::container, meter, Objects.requireNonNull(link)::send);
     expectedSequence = 0;
-    backoff = Duration.ZERO;
+    backoff.reset();
     unansweredBeats = 0;
     fencing.asksAfter(registered.heartbeat());
     planBeat(registered.heartbeat());
@@ -798,7 +794,7 @@ public final class Agent implements AutoCloseable {
         () -> {
           address = newAddress;
           if (link != null) {
-            lost(connection, "the node has another address");
+            reconnect("the node has another address");
           }
         });
   }
@@ -808,6 +804,6 @@ public final class Agent implements AutoCloseable {
    * one. Any thread.
    */
   public void disconnect() {
-    loop.execute(() -> lost(connection, "disconnected on request"));
+    loop.execute(() -> reconnect("disconnected on request"));
   }
 }

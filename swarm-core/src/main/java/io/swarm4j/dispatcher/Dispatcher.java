@@ -66,6 +66,10 @@ public final class Dispatcher implements Reconciler {
   private static final String CLOSING = "the node is shutting down";
   private static final String NOT_LEADING = "this manager does not lead the swarm";
   private static final double HEARTBEAT_JITTER = 0.1;
+
+  /** About what a leader needs to open a session. */
+  private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
+
   private static final int MOST_REGISTRATIONS = 3;
   private static final Duration REGISTRATION_WINDOW = Duration.ofSeconds(8);
 
@@ -209,7 +213,8 @@ public final class Dispatcher implements Reconciler {
             session.assignmentsSent(),
             failover(),
             unconfirmed(),
-            beat.sent()));
+            beat.sent(),
+            spread()));
     if (beat.closing() && !session.closing) {
       session.closing = true;
       write(tx -> markClosing(tx, session));
@@ -231,16 +236,25 @@ public final class Dispatcher implements Reconciler {
       streams.closed(session, SILENT);
       session.send(new ToNode.Refused("its lease has expired"));
     }
-    write(
-        tx -> {
-          Node node = tx.node(id);
-          if (node != null && !leases.isHeldBy(id) && !registering.containsKey(id)) {
-            LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
-            Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
-            tx.put(down);
-            giveUpLater(down);
-          }
-        });
+    write(tx -> markExpired(tx, id));
+  }
+
+  private void markExpired(Transaction tx, NodeId id) {
+    Node node = tx.node(id);
+    if (node == null
+        || leases.isHeldBy(id)
+        || registering.containsKey(id)
+        || sessions.containsKey(id)) {
+      return;
+    }
+    if (control != null && node.status().state() == NodeState.UNKNOWN && patience.lasts(tx)) {
+      patience.await(control, Duration.ZERO, later -> markExpired(later, id));
+    } else {
+      LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
+      Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
+      tx.put(down);
+      giveUpLater(down);
+    }
   }
 
   private void register(Peer peer, ToManager.Register register) {
@@ -405,6 +419,13 @@ public final class Dispatcher implements Reconciler {
     FailoverTiming timing = timing();
     Duration period = timing == null ? period() : timing.heartbeat();
     return present == null ? period : present.chance().jitter(period, HEARTBEAT_JITTER);
+  }
+
+  /** Leaves a node that has lost its connection alone half of its grace to come back. */
+  private Duration spread() {
+    Duration wanted = SPREAD_PER_SESSION.multipliedBy(sessions.size());
+    Duration most = grace(GRACE_BEATS).dividedBy(2);
+    return wanted.compareTo(most) < 0 ? wanted : most;
   }
 
   private Duration grace(int beats) {

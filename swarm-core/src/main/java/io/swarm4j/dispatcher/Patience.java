@@ -20,11 +20,18 @@ final class Patience {
   /** Heartbeat periods that the nodes of an earlier leader have to find the next. */
   static final int ELECTION_BEATS = 6;
 
-  /** Awaited nodes for which the leader waits one more heartbeat period. */
-  private static final int NODES_PER_BEAT = 250;
+  /** The fewest awaited nodes that make the leader wait longer. */
+  private static final int MANY = 250;
+
+  /** Longer than an agent backs off from a busy leader, whatever the heartbeat period. */
+  private static final Duration SHORTEST = Duration.ofSeconds(30);
+
+  private static final Duration PER_NODE = Duration.ofMillis(20);
+  private static final Duration LOOK = Duration.ofSeconds(5);
 
   private final Set<NodeId> awaited = new HashSet<>();
   private int peak;
+  private int fewest;
   private Instant until = Instant.MIN;
 
   /** Takes note of a node that may have changed or been deleted. */
@@ -32,21 +39,29 @@ final class Patience {
     Node node = tx.node(id);
     NodeState state = node == null ? NodeState.DOWN : node.status().state();
     if (state == NodeState.READY || state == NodeState.DOWN) {
-      awaited.remove(id);
-    } else if (awaited.add(id) && awaited.size() >= NODES_PER_BEAT) {
-      extend(tx);
+      if (awaited.remove(id) && awaited.size() < fewest && lasts(tx)) {
+        waitForTheRest(tx);
+      }
+    } else if (awaited.add(id)
+        && awaited.size() >= MANY
+        && (awaited.size() > peak || tx.now().isAfter(until))) {
+      peak = awaited.size();
+      waitForTheRest(tx);
     }
   }
 
   /**
-   * Only for a new peak: one node that comes and goes must not keep the dead ones from being down.
+   * Only at a new peak or a new low: the wait continues while nodes return, however slowly, but one
+   * that comes and goes must not keep the dead ones from being down.
    */
-  private void extend(Transaction tx) {
-    if (awaited.size() > peak || tx.now().isAfter(until)) {
-      peak = awaited.size();
-      int beats = ELECTION_BEATS + peak / NODES_PER_BEAT;
-      until = tx.now().plus(tx.cluster().spec().heartbeatPeriod().multipliedBy(beats));
-    }
+  private void waitForTheRest(Transaction tx) {
+    fewest = awaited.size();
+    until = tx.now().plus(SHORTEST).plus(PER_NODE.multipliedBy(fewest));
+  }
+
+  /** Whether the leader is waiting for many nodes, or for the last of them. */
+  boolean lasts(Transaction tx) {
+    return until.isAfter(tx.now());
   }
 
   /** Calls {@code giveUp} after {@code usual}, or later while many nodes are awaited. */
@@ -54,8 +69,9 @@ final class Patience {
     control.after(
         usual,
         tx -> {
-          if (until.isAfter(tx.now())) {
-            await(control, Duration.between(tx.now(), until), giveUp);
+          if (lasts(tx)) { // the end comes closer when nodes return
+            Duration rest = Duration.between(tx.now(), until);
+            await(control, rest.compareTo(LOOK) < 0 ? rest : LOOK, giveUp);
           } else {
             giveUp.accept(tx);
           }

@@ -8,10 +8,15 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Resources;
 import io.swarm4j.model.TaskState;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AgentSessionTest {
   private final FakeManager manager = new FakeManager().start();
@@ -260,5 +265,45 @@ class AgentSessionTest {
     assertThat(manager.heard.get(said - 1)).isInstanceOf(ToManager.Goodbye.class);
     assertThat(manager.heard).hasSize(said);
     assertThat(manager.attempts).hasSize(1);
+  }
+
+  @Test
+  void theNodesOfALargeSwarmSpreadTheirReturnUnlessTheyLeftByThemselves() {
+    manager.spread = Duration.ofSeconds(6);
+    assertThat(waitsAfter(() -> manager.tell(new ToNode.Refused("no longer leads"))))
+        .allMatch(wait -> wait <= 6000)
+        .anyMatch(wait -> wait < 2000)
+        .anyMatch(wait -> wait > 4000);
+    assertThat(waitsAfter(manager.agent::disconnect)).allMatch(wait -> wait <= 100);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 0, 300", "6, 10000, 20000"})
+  void aNodeThatABusyManagerHasShedWaitsLongerThanOneThatWasCutOff(
+      int queuedSeconds, long from, long to) {
+    List<Long> waits =
+        waitsAfter(
+            () -> {
+              manager.answers = false;
+              manager.agent.disconnect();
+              manager.passSeconds(queuedSeconds);
+              manager.answers = true;
+              manager.hangUp.run();
+            });
+    assertThat(Collections.max(waits)).isBetween(from, to);
+  }
+
+  /** Milliseconds from the loss of a session to the next attempt, of many sessions. */
+  private List<Long> waitsAfter(Runnable loss) {
+    List<Long> waits = new ArrayList<>();
+    manager.passSeconds(10);
+    for (int i = 0; i < 30; i++) {
+      loss.run();
+      Instant lost = manager.time.now();
+      manager.attempts.clear();
+      manager.passSeconds(30);
+      waits.add(Duration.between(lost, manager.attempts.get(0)).toMillis());
+    }
+    return waits;
   }
 }

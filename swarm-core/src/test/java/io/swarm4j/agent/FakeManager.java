@@ -41,6 +41,9 @@ final class FakeManager implements Managers {
   Agent agent;
   boolean reachable = true;
 
+  /** Closes the newest connection. */
+  Runnable hangUp = () -> {};
+
   /** Whether reports get lost on their way. */
   boolean losesReports;
 
@@ -54,6 +57,9 @@ final class FakeManager implements Managers {
   @Nullable Duration failover;
 
   Duration unconfirmed = Duration.ZERO;
+
+  /** Over which time its nodes shall return. */
+  @Nullable Duration spread;
 
   final Loop loop = time.newLoop("agent");
   private @Nullable Consumer<ToNode> out;
@@ -96,6 +102,7 @@ final class FakeManager implements Managers {
       throw new UnavailableException("no manager in reach");
     }
     out = receiver;
+    hangUp = closed;
     return new Link() {
       @Override
       public void send(ToManager message) {
@@ -119,7 +126,13 @@ final class FakeManager implements Managers {
     } else if (message instanceof ToManager.Heartbeat beat) {
       say(
           new ToNode.HeartbeatHeard(
-              session, Duration.ofSeconds(5), sequence, failover, unconfirmed, beat.sent()));
+              session,
+              Duration.ofSeconds(5),
+              sequence,
+              failover,
+              unconfirmed,
+              beat.sent(),
+              spread));
     } else if (message instanceof ToManager.Report report && !losesReports) {
       described = report.description() == null ? described : report.description();
       report.tasks().forEach(task -> reported.put(task.task(), task.status()));

@@ -60,7 +60,7 @@ class NodeLeaseTest {
 
     manager.tell(
         new ToNode.HeartbeatHeard(
-            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, first));
+            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, first, null));
 
     assertEndsAfter(20);
   }

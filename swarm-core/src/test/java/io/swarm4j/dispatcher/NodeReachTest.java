@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
@@ -17,11 +18,16 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Feature({"D02", "D03"})
 class NodeReachTest {
@@ -314,17 +320,57 @@ class NodeReachTest {
 
   @Test
   void aNewLeaderWaitsLongerTheMoreNodesItAwaits() {
-    List<FakeNode> nodes = Stream.generate(swarm::join).limit(1000).toList();
-    swarm.log.loseLeadership();
-    swarm.log.gainLeadership();
-    swarm.time.settle();
-
+    List<FakeNode> nodes = awaited(1000);
     swarm.connect(nodes.get(0).id).register().close();
     swarm.passSeconds(49);
     assertThat(nodes).noneMatch(node -> swarm.state(node.id) == NodeState.DOWN);
 
     swarm.passSeconds(2);
     assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
+  }
+
+  /** Nodes of an earlier leader, none of which has found the present one. */
+  private List<FakeNode> awaited(int count) {
+    List<FakeNode> nodes = Stream.generate(swarm::join).limit(count).toList();
+    swarm.log.loseLeadership();
+    swarm.log.gainLeadership();
+    swarm.time.settle();
+    return nodes;
+  }
+
+  @ParameterizedTest
+  @NullSource
+  @ValueSource(strings = "PT10S")
+  void aNewLeaderWaitsForAsLongAsNodesKeepReturning(@Nullable Duration failover) {
+    swarm.write(
+        tx ->
+            tx.put(
+                tx.cluster()
+                    .withFeatureLevel(FeatureLevel.LATEST)
+                    .withSpec(tx.cluster().spec().withFailover(failover))));
+    List<FakeNode> nodes = awaited(300);
+    FakeNode dead = nodes.get(0);
+    List<FakeNode> back = new ArrayList<>();
+    for (FakeNode node : nodes.subList(1, nodes.size())) {
+      assertThat(swarm.state(node.id)).isEqualTo(NodeState.UNKNOWN);
+      back.add(swarm.connect(node.id).register());
+      swarm.passSeconds(1);
+      back.forEach(FakeNode::beat);
+    }
+    assertThat(back).allMatch(node -> swarm.state(node.id) == NodeState.READY);
+
+    swarm.passSeconds(30);
+    assertThat(swarm.state(dead.id)).isEqualTo(NodeState.DOWN);
+  }
+
+  @Test
+  void onceTheOthersAreBackADeadNodeIsDownAsSoonAsInASmallSwarm() {
+    List<FakeNode> nodes = awaited(1000);
+    nodes.stream().skip(1).forEach(node -> swarm.connect(node.id).register());
+    swarm.passSeconds(29);
+    assertThat(swarm.state(nodes.get(0).id)).isEqualTo(NodeState.UNKNOWN);
+    swarm.passSeconds(2);
+    assertThat(swarm.state(nodes.get(0).id)).isEqualTo(NodeState.DOWN);
   }
 
   @Test
@@ -336,8 +382,12 @@ class NodeReachTest {
     assertThat(nodes).noneMatch(node -> swarm.state(node.id) == NodeState.DOWN);
 
     swarm.connect(nodes.get(0).id).register().close();
-    swarm.passSeconds(16);
-    assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
+    for (int i = 0; i < 4; i++) {
+      swarm.passSeconds(9);
+      swarm.connect(nodes.get(0).id).register().close(); // only its first return extends the wait
+    }
+    swarm.passSeconds(5);
+    assertThat(nodes.subList(1, 500)).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
   }
 
   @Test

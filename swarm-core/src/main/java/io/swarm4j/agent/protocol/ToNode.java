@@ -47,6 +47,7 @@ public sealed interface ToNode {
    * @param failover as in {@link Registered}
    * @param unconfirmed as in {@link Registered}
    * @param sent what the heartbeat said of itself
+   * @param spread the time over which nodes shall spread their return if they lose this leader
    */
   record HeartbeatHeard(
       long session,
@@ -54,11 +55,12 @@ public sealed interface ToNode {
       long assignments,
       @Nullable Duration failover,
       @Nullable Duration unconfirmed,
-      @Nullable Instant sent)
+      @Nullable Instant sent,
+      @Nullable Duration spread)
       implements ToNode {
     /** In a swarm without leases. */
     public HeartbeatHeard(long session, Duration next, long assignments) {
-      this(session, next, assignments, null, null, null);
+      this(session, next, assignments, null, null, null, null);
     }
   }
 

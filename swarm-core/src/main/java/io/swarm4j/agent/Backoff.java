@@ -1,0 +1,80 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * When an agent tries to register again, and for how long: exponential backoff with full jitter.
+ */
+final class Backoff {
+  private static final Duration FIRST = Duration.ofMillis(100);
+  private static final Duration LONGEST = Duration.ofSeconds(8);
+
+  /** A manager that closes a connection unanswered after this long had no time for it. */
+  private static final Duration QUEUED = Duration.ofSeconds(5);
+
+  /** Shorter than a leader waits for the last of many nodes. */
+  private static final Duration LONGEST_IF_BUSY = Duration.ofSeconds(20);
+
+  private final Chance chance;
+  private Duration range = Duration.ZERO;
+  private Duration spread = Duration.ZERO;
+  private int unanswered;
+  private boolean busy;
+
+  Backoff(Chance chance) {
+    this.chance = chance;
+  }
+
+  /** Begins with the shortest wait again. */
+  void reset() {
+    range = Duration.ZERO;
+    spread = Duration.ZERO;
+    unanswered = 0;
+  }
+
+  /** Widens the next wait, so that the nodes of a lost leader do not all come at once. */
+  void spreadOver(@Nullable Duration time) {
+    spread = Objects.requireNonNullElse(time, Duration.ZERO);
+  }
+
+  /**
+   * The wait before the next attempt.
+   *
+   * @param timing null in a swarm without leases
+   */
+  Duration next(@Nullable FailoverTiming timing) {
+    Duration longest = timing == null ? LONGEST : timing.reconnect().dividedBy(2);
+    range = shorter(FIRST.plus(range.multipliedBy(2)), longest);
+    Duration widest = spread.compareTo(range) > 0 ? shorter(spread, longest) : range;
+    Duration wait =
+        chance.between(Duration.ZERO, busy && timing == null ? LONGEST_IF_BUSY : widest);
+    spread = Duration.ZERO;
+    busy = false;
+    return wait;
+  }
+
+  /** A connection was closed before its registration had an answer. */
+  void closedAfter(Duration waited) {
+    busy = waited.compareTo(QUEUED) >= 0;
+  }
+
+  /** A registration has had no answer within its {@link #limit}. */
+  void timedOut() {
+    unanswered++;
+  }
+
+  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
+  Duration limit(@Nullable FailoverTiming timing) {
+    return timing == null
+        ? LONGEST
+        : shorter(timing.lease().multipliedBy(1L + unanswered), LONGEST);
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
+  }
+}
