@@ -185,7 +185,9 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   /** The end of connections from other machines is not seen here: all have their time. */
   private CompletableFuture<@Nullable Void> drainedElsewhere(View view, Task task) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
-    loop.schedule(FOLLOWED_AFTER.plus(FrontendPlan.drain(view, task)), () -> done.complete(null));
+    loop.schedule(
+        FOLLOWED_AFTER.plus(ManagerNetwork.fanOut(view)).plus(FrontendPlan.drain(view, task)),
+        () -> done.complete(null));
     return done;
   }
 

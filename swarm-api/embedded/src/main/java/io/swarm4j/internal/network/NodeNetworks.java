@@ -101,13 +101,14 @@ public final class NodeNetworks implements ManagerNetwork {
   public CompletionStage<@Nullable Void> inForce(long revision) {
     Collection<NodeNetwork> all = byNode.values();
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    Duration fanOut = lag.isZero() ? lag : ManagerNetwork.fanOut(views.get());
     Runnable finish = () -> done.complete(null);
     CompletableFuture.allOf(
             all.stream()
                 .map(network -> network.inForce(revision).toCompletableFuture())
                 .toArray(CompletableFuture[]::new))
-        .thenRun(lag.isZero() ? finish : () -> loop.schedule(lag, finish));
-    loop.schedule(WITHDRAWAL_LEASE, finish);
+        .thenRun(lag.isZero() ? finish : () -> loop.schedule(lag.plus(fanOut), finish));
+    loop.schedule(WITHDRAWAL_LEASE.plus(fanOut), finish);
     return done;
   }
 

@@ -38,9 +38,11 @@ import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.RootChange;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.node.internal.relay.HostDataPlane;
+import io.swarm4j.node.internal.relay.NetworkStatePublisher;
 import io.swarm4j.node.internal.rpc.AuditCalls;
 import io.swarm4j.node.internal.rpc.AuthInterceptor;
 import io.swarm4j.node.internal.rpc.EarlyCalls;
+import io.swarm4j.node.internal.rpc.GrpcErrors;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -55,7 +57,6 @@ import io.swarm4j.node.internal.rpc.NodeServer;
 import io.swarm4j.node.internal.rpc.SessionCalls;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
-import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
@@ -70,6 +71,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -100,12 +102,16 @@ public final class ManagerPart implements AutoCloseable {
   private final EarlyCalls early;
   private final JoinService joins;
   private final SessionCalls sessions;
+  private final NetworkStatePublisher networkState;
   private final AutolockReconciler autolock;
   private final Consumer<FromManager> toSelf;
   private final CompletableFuture<@Nullable Void> leads = new CompletableFuture<>();
   private final Discovery names = new Discovery(this::view, AddressPlan::isLoopback);
 
   private volatile HostPort address;
+  private volatile FromManager managers = new FromManager.ManagersAre(List.of());
+  private List<Node> managerNodes = List.of(); // of the manager's loop
+  private long learned = -1; // of the manager's loop
   private String warned = ""; // of the manager's loop
 
   /**
@@ -152,7 +158,7 @@ public final class ManagerPart implements AutoCloseable {
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
     group.admitBy(manager);
 
-    manager.store().onLeadership(new FirstLeadership());
+    manager.store().onLeadership(new LeadershipChanges());
 
     manager.store().onCommit(this::committed);
     work =
@@ -167,7 +173,8 @@ public final class ManagerPart implements AutoCloseable {
                 work,
                 settings.time()),
             group::invitation);
-    sessions = new SessionCalls(manager, self, incarnation, this::leader, this::welcome);
+    networkState = new NetworkStatePublisher(manager.loop(), this::view);
+    sessions = new SessionCalls(manager, networkState, self, incarnation, this::welcome);
     autolock =
         new AutolockReconciler(
             manager, key -> work.call(() -> group.lock(key)), group::barrier, this::renewDataKey);
@@ -367,18 +374,18 @@ public final class ManagerPart implements AutoCloseable {
   /** Tells a node what it may have missed. */
   private void welcome(SessionCalls.Call call) {
     View view = view();
-    call.say(new FromManager.ManagersAre(JoinService.managers(view)));
+    call.say(managers);
     Node node = view.node(call.node().node());
     boolean changedRole = node != null && node.role() != call.node().role();
     Authority authority = view.cluster().authority();
     if (authority != null) {
       call.say(new FromManager.Trusts(roots(authority), changedRole));
     }
-    manager.loop().execute(() -> call.publishNetworkState(view()));
   }
 
   private static String roots(Authority authority) {
-    return Certificates.pem(SwarmAuthority.trust(authority).roots());
+    Authority.Rotation rotation = authority.rotation();
+    return rotation == null ? authority.root() : authority.root() + rotation.root();
   }
 
   private static boolean concernsManagers(Change change) {
@@ -399,11 +406,26 @@ public final class ManagerPart implements AutoCloseable {
 
   /** Learns where the other managers are from the whole state; what commits change comes after. */
   private void learnPeers() {
-    view().nodes().forEach(this::learnPeer);
+    View view = view();
+    if (view.revision() != learned) {
+      learned = view.revision();
+      learnManagers(view);
+      warnOfSettings();
+    }
+    managerNodes.forEach(this::learnPeer); // what they have said themselves expires
     autolock.look();
-    warnOfSettings();
-    toSelf.accept(new FromManager.ManagersAre(JoinService.managers(view())));
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
+  }
+
+  private void learnManagers(View view) {
+    managerNodes = view.nodes().stream().filter(node -> node.manager() != null).toList();
+    managerNodes.forEach(this::learnPeer);
+    FromManager news = new FromManager.ManagersAre(JoinService.managers(view));
+    toSelf.accept(news);
+    if (!news.equals(managers)) {
+      managers = news;
+      sessions.tellAll(news);
+    }
   }
 
   private void warnOfSettings() {
@@ -462,12 +484,9 @@ public final class ManagerPart implements AutoCloseable {
   private void committed(Commit commit) {
     autolock.follow();
     if (commit.changes().stream().anyMatch(ManagerPart::concernsManagers)) {
-      commit.after().nodes().forEach(this::learnPeer);
-      FromManager news = new FromManager.ManagersAre(JoinService.managers(commit.after()));
-      toSelf.accept(news);
-      sessions.tellAll(news);
+      learnManagers(commit.after());
     }
-    sessions.publishNetworkState(commit);
+    networkState.follow(commit);
     if (!manager.isLeading()) {
       return;
     }
@@ -499,9 +518,10 @@ public final class ManagerPart implements AutoCloseable {
     resources.close();
   }
 
-  private final class FirstLeadership implements Store.Leadership {
+  private final class LeadershipChanges implements Store.Leadership {
     @Override
     public void gained() {
+      learnManagers(view());
       leads.complete(null);
       early.look();
       autolock.caughtUp();
@@ -509,7 +529,7 @@ public final class ManagerPart implements AutoCloseable {
 
     @Override
     public void lost() {
-      // only the first leadership is awaited
+      networkState.reset();
     }
 
     @Override
@@ -548,6 +568,11 @@ public final class ManagerPart implements AutoCloseable {
           ? Status.PERMISSION_DENIED.withDescription(
               "node " + caller.node() + " is a worker; only managers may do this")
           : null;
+    }
+
+    @Override
+    public @Nullable Metadata redirect() {
+      return manager.isLeading() ? null : GrpcErrors.leadTo(leader());
     }
 
     @Override

@@ -605,8 +605,8 @@ public final class MemberNode implements AutoCloseable {
       agentLoop.execute(() -> known.set(managers.addresses()));
     } else if (news instanceof FromManager.Trusts trusts) {
       agentLoop.execute(() -> trust(trusts));
-    } else if (news instanceof FromManager.Reachable reachable) {
-      watchLoop.execute(() -> networkState.hear(reachable));
+    } else {
+      watchLoop.execute(() -> networkState.hear(news));
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
 record NodeLimit(long heapBytes, LongSupplier openFiles) {
   private static final long MIB = 1 << 20;
 
-  /** Twice what a session was measured to keep, as a collector needs room. */
+  /** A node with one task keeps a fifth of this; the rest is for more tasks and the collector. */
   private static final long HEAP_PER_NODE = 128 << 10;
 
   private static final long OTHER_HEAP = 64 * MIB;

@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.relay;
 
+import io.swarm4j.model.Attachment;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
@@ -22,12 +23,13 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskSpecBuilder;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.network.NetworkLookup;
 import java.time.Instant;
-import java.util.IdentityHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -37,10 +39,8 @@ import org.jspecify.annotations.Nullable;
  * Projects stored objects onto the fields that data planes need: no commands or variables, no
  * labels of users but those in host names, and nothing that changes while the traffic stays as it
  * is.
- *
- * <p>Remembers what it has made. Not thread-safe.
  */
-public final class NetworkStateProjection {
+final class NetworkStateProjection {
   /** The labels that data planes read. */
   private static final List<String> LABELS =
       List.of("swarm4j.lb.", "swarm4j.dns.", NetworkLookup.ROUTER_LABEL);
@@ -49,14 +49,13 @@ public final class NetworkStateProjection {
 
   private static final ContainerSpec NO_PROGRAM = ContainerSpec.of("none");
 
-  private final IdentityHashMap<StoreObject, StoreObject> made = new IdentityHashMap<>();
+  /** Data planes do not tell the steps before a task's start apart. */
+  private static final TaskStatus PREPARING = TaskStatus.of(TaskState.ASSIGNED, Instant.EPOCH, "");
+
+  private NetworkStateProjection() {}
 
   /** The excerpt of an object. */
-  StoreObject of(StoreObject object) {
-    return made.computeIfAbsent(object, NetworkStateProjection::make);
-  }
-
-  private static StoreObject make(StoreObject object) {
+  static StoreObject of(StoreObject object) {
     if (object instanceof Task task) {
       return task(task);
     } else if (object instanceof Service service) {
@@ -65,15 +64,16 @@ public final class NetworkStateProjection {
       return node(node);
     } else if (object instanceof Network network) {
       return network.withMeta(Meta.NEW.in(network.scope()));
+    } else if (object instanceof Cluster cluster) {
+      return cluster(cluster);
     }
     throw new IllegalArgumentException("no data plane needs " + object.id());
   }
 
-  /** The swarm with the port of its overlays, and what encrypts them if a node is on such a one. */
-  static Cluster cluster(Cluster cluster, boolean encrypted) {
+  private static Cluster cluster(Cluster cluster) {
     ClusterSpec spec = ClusterSpec.DEFAULT.withDataPathPort(cluster.spec().dataPathPort());
     return new Cluster(cluster.id(), Meta.NEW, spec)
-        .withOverlayKeys(encrypted ? cluster.overlayKeys() : List.of())
+        .withOverlayKeys(cluster.overlayKeys())
         .withFeatureLevel(cluster.featureLevel());
   }
 
@@ -84,10 +84,20 @@ public final class NetworkStateProjection {
         Meta.NEW,
         NodeSpec.of(NodeRole.WORKER),
         description(node.description()),
-        new NodeStatus(status.state(), "", status.address(), Instant.EPOCH),
+        new NodeStatus(state(node), "", status.address(), Instant.EPOCH),
         NodeRole.WORKER,
         node.manager() != null && node.manager().leader() ? LEADER : null,
-        node.attachments());
+        node.attachments().stream().sorted(Comparator.comparing(Attachment::network)).toList());
+  }
+
+  /**
+   * A worker that a new leader has not heard yet still carries traffic. To call it unknown would
+   * tell every worker about every other, twice at each election.
+   */
+  private static Node.NodeState state(Node node) {
+    boolean awaited =
+        node.status().state() == Node.NodeState.UNKNOWN && node.role() == NodeRole.WORKER;
+    return awaited ? Node.NodeState.READY : node.status().state();
   }
 
   private static NodeDescription description(NodeDescription told) {
@@ -187,6 +197,9 @@ public final class NetworkStateProjection {
   }
 
   private static TaskStatus status(TaskStatus status) {
+    if (status.state().isBefore(TaskState.STARTING)) {
+      return PREPARING;
+    }
     ContainerStatus container = status.container();
     boolean ready = status.health() == null || status.health().ready();
     return new TaskStatus(

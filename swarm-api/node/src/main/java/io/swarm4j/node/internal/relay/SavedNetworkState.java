@@ -26,7 +26,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -134,16 +133,15 @@ public final class SavedNetworkState implements AutoCloseable {
     if (view.revision() == 0 || (view == seen && key.equals(sealedWith))) {
       return;
     }
-    List<StoreObject> objects = new ArrayList<>();
-    if (needed.getAsBoolean() && !view.tasksOn(node).isEmpty()) {
-      new NetworkStatePublisher(node, part -> objects.addAll(part.puts()))
-          .begin(view, new NetworkStateProjection());
-    }
+    List<StoreObject> objects =
+        needed.getAsBoolean() && !view.tasksOn(node).isEmpty()
+            ? NetworkInterest.of(node, view).select(view)
+            : List.of();
     if (objects.isEmpty()) {
       Files.deleteIfExists(file);
     } else if (!objects.equals(saved) || !key.equals(sealedWith)) {
       Reachable whole = new Reachable(REVISION, true, false, objects, List.of());
-      SafeFile.write(file, seal(key).seal(FORMAT.stream(whole).readAllBytes(), machine));
+      SafeFile.write(file, seal(key).seal(FORMAT.encode(whole), machine));
     }
     seen = view;
     saved = objects;

@@ -89,6 +89,11 @@ public final class AuthInterceptor implements ServerInterceptor {
 
     /** Why this manager can serve no calls any more; null if it can. */
     @Nullable Status broken();
+
+    /** Trailers that lead to the manager that takes sessions; null if this one does. */
+    default @Nullable Metadata redirect() {
+      return null;
+    }
   }
 
   @Override
@@ -106,6 +111,15 @@ public final class AuthInterceptor implements ServerInterceptor {
     }
     if (UNAUTHENTICATED.contains(method)) {
       return next.startCall(call, headers);
+    }
+    // Before the certificate, which costs more than the handshake: after an election thousands ask.
+    // A join is told where the leader is without any.
+    Metadata redirect =
+        method.equals(NodeProtocol.SESSION.getFullMethodName()) ? membership.redirect() : null;
+    if (redirect != null) {
+      call.close(
+          Status.UNAVAILABLE.withDescription("this manager does not lead the swarm"), redirect);
+      return new ServerCall.Listener<>() {};
     }
     NodeIdentity caller;
     try {

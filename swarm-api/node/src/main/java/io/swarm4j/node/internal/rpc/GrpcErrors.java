@@ -111,7 +111,7 @@ public final class GrpcErrors {
   }
 
   /** Trailers that lead to the leader. */
-  static Metadata leadTo(@Nullable String leader) {
+  public static Metadata leadTo(@Nullable String leader) {
     Metadata trailers = new Metadata();
     if (leader != null) {
       trailers.put(NodeProtocol.LEADER, leader);

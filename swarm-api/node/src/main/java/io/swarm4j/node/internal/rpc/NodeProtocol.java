@@ -52,6 +52,10 @@ public final class NodeProtocol {
   /** Tells a process from the one that had the same identity before it. */
   static final Metadata.Key<String> INCARNATION = text("swarm4j-incarnation");
 
+  /** The {@link StateChecksums} of what a node has of its earlier sessions. */
+  static final Metadata.Key<byte[]> CHECKSUMS =
+      Metadata.Key.of("swarm4j-checksums-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
   /** How the leader's refusal of a node that is no member ends, in all versions. */
   public static final String REMOVED = " was removed from swarm";
 
@@ -237,6 +241,27 @@ public final class NodeProtocol {
     @SinceLevel(2)
     record Reachable(
         long revision, boolean whole, boolean more, List<StoreObject> puts, List<Id> deletes)
+        implements FromManager {}
+
+    /**
+     * The same as a change to what the worker has, also of an earlier session or another leader.
+     *
+     * @param restart whether the data plane shall plan anew, instead of following the changes
+     * @param more whether further parts follow; the data plane gets nothing before the last
+     * @param cleared the buckets of {@link StateChecksums} whose objects are dropped first
+     * @param puts batches of encoded objects in the format of zlib; the last object with an id
+     *     counts
+     * @param hashes what to toggle in the checksums
+     */
+    @SinceLevel(3)
+    record NetworkDelta(
+        long revision,
+        boolean restart,
+        boolean more,
+        List<Integer> cleared,
+        List<Payload> puts,
+        List<Id> deletes,
+        List<Long> hashes)
         implements FromManager {}
   }
 

@@ -6,6 +6,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -26,7 +29,21 @@ public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T>
 
   @Override
   public InputStream stream(T value) {
-    return new Encoded(CODEC.encode(type, value));
+    return new Encoded(encode(value));
+  }
+
+  public byte[] encode(T value) {
+    return CODEC.encode(type, value);
+  }
+
+  /** Reads values that were encoded one after the other. */
+  public List<T> decodeAll(byte[] bytes) {
+    List<T> values = new ArrayList<>();
+    ByteBuffer rest = ByteBuffer.wrap(bytes);
+    while (rest.hasRemaining()) {
+      values.add(CODEC.decode(type, rest));
+    }
+    return values;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.time.Chance;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -13,6 +14,7 @@ import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,12 @@ public final class RemoteManagers implements Managers {
   private final KnownManagers known;
   private final Chance chance;
   private final Consumer<FromManager> news;
+
+  /** Of the network state that {@code news} has got; null if no leader can build on that. */
+  private @Nullable StateChecksums checksums;
+
+  /** The connection whose session builds on the checksums. */
+  private @Nullable Connection resumed;
 
   /**
    * Connects through {@code client}.
@@ -48,6 +56,26 @@ public final class RemoteManagers implements Managers {
     return connection;
   }
 
+  /** The headers of a call that continues where the earlier ones have ended. */
+  private synchronized Metadata resume(Connection connection) {
+    resumed = connection;
+    Metadata headers = new Metadata();
+    if (checksums != null) {
+      headers.put(NodeProtocol.CHECKSUMS, checksums.toBytes());
+    }
+    return headers;
+  }
+
+  /**
+   * Drops what arrives late on an earlier connection: the present leader does not expect it here.
+   */
+  private synchronized void pass(Connection from, FromManager message) {
+    if (from == resumed) {
+      checksums = StateChecksums.after(checksums, message);
+      news.accept(message);
+    }
+  }
+
   /** One session's stream; messages that find it busy wait in line. */
   private final class Connection extends ClientCall.Listener<FromManager> implements Link {
     private final HostPort address;
@@ -59,6 +87,7 @@ public final class RemoteManagers implements Managers {
     private final ArrayDeque<ToManager> waiting = new ArrayDeque<>();
     private volatile Versions versions = Versions.FIRST;
     private volatile boolean unanswered;
+    private boolean spoken;
 
     Connection(
         HostPort address, ManagedChannel channel, Consumer<ToNode> receiver, Runnable closed) {
@@ -70,7 +99,7 @@ public final class RemoteManagers implements Managers {
     }
 
     void start() {
-      call.start(this, new Metadata());
+      call.start(this, resume(this));
       call.request(1);
     }
 
@@ -90,13 +119,15 @@ public final class RemoteManagers implements Managers {
 
     @Override
     public void onHeaders(Metadata headers) {
-      Versions spoken = Versions.parse(headers.get(NodeProtocol.VERSIONS));
-      versions = spoken == null ? Versions.FIRST : spoken;
+      versions =
+          Objects.requireNonNullElse(
+              Versions.parse(headers.get(NodeProtocol.VERSIONS)), Versions.FIRST);
     }
 
     private void drain() {
       synchronized (waiting) {
         while (!waiting.isEmpty() && !ended.get() && call.isReady()) {
+          spoken = true;
           call.sendMessage(waiting.remove());
         }
       }
@@ -116,7 +147,7 @@ public final class RemoteManagers implements Managers {
         }
         receiver.accept(says.message());
       } else {
-        news.accept(message);
+        pass(this, message);
       }
       call.request(1);
     }
@@ -157,13 +188,23 @@ public final class RemoteManagers implements Managers {
         if (unanswered) {
           known.isSilent(address.toString());
         }
-        synchronized (waiting) {
-          while (!waiting.isEmpty() && call.isReady()) { // a last word
-            call.sendMessage(waiting.remove());
-          }
-          call.halfClose();
+        if (sayLastWords()) {
+          channel.shutdown();
+        } else {
+          channel.shutdownNow(); // or a busy manager would still do its handshake, for nothing
         }
-        channel.shutdown();
+      }
+    }
+
+    /** Whether the manager was reached at all. */
+    private boolean sayLastWords() {
+      synchronized (waiting) {
+        while (!waiting.isEmpty() && call.isReady()) {
+          spoken = true;
+          call.sendMessage(waiting.remove());
+        }
+        call.halfClose();
+        return spoken;
       }
     }
   }

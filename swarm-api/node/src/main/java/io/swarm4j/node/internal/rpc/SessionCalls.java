@@ -6,18 +6,15 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.node.internal.relay.NetworkStateProjection;
 import io.swarm4j.node.internal.relay.NetworkStatePublisher;
+import io.swarm4j.node.internal.relay.NetworkSubscription;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.security.NodeIdentity;
-import io.swarm4j.store.Commit;
-import io.swarm4j.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -27,8 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts the session streams of agents and connects them to the leader's dispatcher; a follower
- * redirects to the leader.
+ * Accepts the session streams of agents and connects them to the leader's dispatcher.
  *
  * <p>A node is heard message by message: the next one is asked for when the manager's loop has
  * dealt with the last.
@@ -40,9 +36,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   private static final double QUIET_BEATS = 1.2;
 
   private final Manager manager;
+  private final NetworkStatePublisher networkState;
   private final NodeId self;
   private final String ownIncarnation;
-  private final Supplier<@Nullable String> leader;
   private final Map<NodeId, Call> open = new ConcurrentHashMap<>();
   private final Consumer<Call> opened;
   private final BatchingExecutor heartbeats;
@@ -52,19 +48,18 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
    *
    * @param self the node that the manager is on
    * @param incarnation tells this process from others with the same identity
-   * @param leader address of the manager that leads, null if unknown
    * @param opened gets each call as it begins, to tell it where managers are and whom to trust
    */
   public SessionCalls(
       Manager manager,
+      NetworkStatePublisher networkState,
       NodeId self,
       String incarnation,
-      Supplier<@Nullable String> leader,
       Consumer<Call> opened) {
     this.manager = manager;
+    this.networkState = networkState;
     this.self = self;
     this.ownIncarnation = incarnation;
-    this.leader = leader;
     this.opened = opened;
     this.heartbeats = new BatchingExecutor(manager.loop());
   }
@@ -73,12 +68,6 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
   public ServerCall.Listener<ToManager> startCall(
       ServerCall<ToManager, FromManager> call, Metadata headers) {
     NodeIdentity node = AuthInterceptor.CALLER.get();
-    if (!manager.isLeading()) {
-      call.close(
-          Status.UNAVAILABLE.withDescription("this manager does not lead the swarm"),
-          GrpcErrors.leadTo(leader.get()));
-      return new ServerCall.Listener<>() {};
-    }
     String incarnation = orNone(headers.get(NodeProtocol.INCARNATION));
     try {
       requireOnly(node.node(), incarnation);
@@ -87,7 +76,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       call.close(Status.UNAVAILABLE.withDescription(duplicate.getMessage()), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    Call mine = new Call(call, node, incarnation);
+    Call mine =
+        new Call(
+            call, node, incarnation, StateChecksums.parse(headers.get(NodeProtocol.CHECKSUMS)));
     open.put(node.node(), mine);
     opened.accept(mine);
     call.request(1);
@@ -126,17 +117,6 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
   }
 
-  /** Tells workers what a commit means for their data planes. On the manager's loop. */
-  public void publishNetworkState(Commit commit) {
-    NetworkStateProjection projection = new NetworkStateProjection();
-    for (Call call : open.values()) {
-      NetworkStatePublisher publisher = call.publisher;
-      if (publisher != null) {
-        publisher.follow(commit, projection);
-      }
-    }
-  }
-
   /** Ends all sessions, so that nodes look for another manager. */
   public void closeAll() {
     open.values()
@@ -154,18 +134,26 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private final String incarnation;
     private final Versions versions;
     private final Managers.Link link;
+    private final NetworkSubscription subscription;
     private volatile Instant lastHeard;
 
-    /** What a worker's data plane is told; null while it is told nothing. Of the manager's loop. */
-    private @Nullable NetworkStatePublisher publisher;
+    /** Whether the subscription has begun, or never will. Of the manager's loop. */
+    private boolean subscribed;
 
-    Call(ServerCall<ToManager, FromManager> call, NodeIdentity node, String incarnation) {
+    Call(
+        ServerCall<ToManager, FromManager> call,
+        NodeIdentity node,
+        String incarnation,
+        @Nullable StateChecksums known) {
       this.call = call;
       this.outbox = new Outbox<>(call);
       this.node = node;
       this.incarnation = incarnation;
       this.versions = AuthInterceptor.VERSIONS.get();
       this.lastHeard = manager.loop().now();
+      this.subscription =
+          new NetworkSubscription(
+              node.node(), versions.newest() >= Versions.OWN.newest(), known, this::say);
       this.link =
           new LocalManagers(manager.dispatcher())
               .connect(this::say, () -> outbox.close(Status.UNAVAILABLE, new Metadata()));
@@ -178,6 +166,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
 
     private void say(ToNode message) {
       say(new FromManager.Says(message));
+      if (message instanceof ToNode.Registered) {
+        subscribe(); // not before: the node would give up on an answer behind a large state
+      }
     }
 
     public void say(FromManager message) {
@@ -188,10 +179,11 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     }
 
     /** Begins to tell a worker what its data plane needs to know. On the manager's loop. */
-    public void publishNetworkState(View view) {
-      NetworkStatePublisher begun = new NetworkStatePublisher(node.node(), this::say);
-      publisher = begun;
-      begun.begin(view, new NetworkStateProjection());
+    private void subscribe() {
+      if (!subscribed && manager.isLeading()) {
+        subscribed = true;
+        networkState.subscribe(subscription);
+      }
     }
 
     /** Whether this one is alive, and of another process than {@code newcomer}. */
@@ -211,6 +203,9 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
                 "node " + node.node() + " must not speak for node " + speaker),
             new Metadata());
         return;
+      }
+      if (message instanceof ToManager.Unfit unfit && unfit.ended().isEmpty()) {
+        manager.loop().execute(this::subscribe); // its published ports need no runtime
       }
       if (message instanceof ToManager.Heartbeat) {
         heartbeats.execute(() -> deal(message));
@@ -251,6 +246,13 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private void ended() {
       open.remove(node.node(), this);
       link.close();
+      manager
+          .loop()
+          .execute(
+              () -> {
+                subscribed = true;
+                networkState.unsubscribe(subscription);
+              });
     }
   }
 }

@@ -2,35 +2,22 @@ package io.swarm4j.node.internal.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.Endpoint;
-import io.swarm4j.model.EndpointSpec;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec.IpPool;
-import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
-import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
-import io.swarm4j.model.NodeSpec;
-import io.swarm4j.model.NodeStatus;
 import io.swarm4j.model.Placement.Platform;
-import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Subnet;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskBuilder;
-import io.swarm4j.model.TaskState;
-import io.swarm4j.model.TaskStatus;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.endpoint.EndpointTable;
@@ -38,8 +25,6 @@ import io.swarm4j.network.endpoint.ServiceFrontend;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
-import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
-import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.security.Trust;
@@ -47,132 +32,35 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.FollowedState;
-import io.swarm4j.store.MemoryLog;
-import io.swarm4j.store.Store;
-import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.View;
-import io.swarm4j.time.Chance;
-import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.VirtualTime;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a worker's data plane is told of the state, from the manager's store to its own copy. */
-class NetworkStatePublisherTest {
-  private static final RecordMarshaller<FromManager> WIRE =
-      new RecordMarshaller<>(FromManager.class);
-
-  private final VirtualTime time = new VirtualTime(1);
-  private final Loop loop = time.newLoop("manager");
-  private final Store store = new Store(loop, MemoryLog.single());
-  private final Ids ids = new Ids(Chance.seeded(1));
-  private final FollowedState worker = new FollowedState();
-  private final NetworkStateReceiver briefed = new NetworkStateReceiver(worker);
-  private final List<Reachable> said = new ArrayList<>();
+class NetworkStatePublisherTest extends PublishedStore {
   private final Node here = node("w1", "10.0.0.1");
   private final Node there = node("w2", "10.0.0.2");
   private final Network ingress = network("ingress");
   private final Network front = network("front");
   private final Network back = network("back");
-  private final NetworkStatePublisher briefing = new NetworkStatePublisher(here.id(), this::send);
-  private int lastAddress;
-
-  private void send(Reachable news) {
-    said.add(news);
-    briefed.hear((Reachable) WIRE.parse(WIRE.stream(news)));
-  }
+  private final Worker session = new Worker(here);
+  private final FollowedState worker = session.state;
+  private final List<FromManager> said = session.heard;
 
   @BeforeEach
   void begin() {
-    store.onCommit(commit -> briefing.follow(commit, new NetworkStateProjection()));
-    store.open();
-    time.settle();
     write(tx -> List.of(here, there, ingress, front, back).forEach(tx::put));
-    briefing.begin(store.view(), new NetworkStateProjection());
-  }
-
-  private Node node(String name, String address) {
-    return new Node(
-        ids.node(),
-        null,
-        NodeSpec.of(NodeRole.WORKER),
-        NodeDescription.UNKNOWN.withHostname(name),
-        new NodeStatus(NodeState.READY, "", address, Instant.EPOCH),
-        NodeRole.WORKER,
-        null);
-  }
-
-  private Network network(String name) {
-    return Network.create(
-        ids.network(),
-        NetworkSpecBuilder.builder().name(name).ingress(name.equals("ingress")).build());
-  }
-
-  private void write(Consumer<StoreTransaction> change) {
-    loop.execute(
-        () -> {
-          StoreTransaction tx = store.begin();
-          change.accept(tx);
-          store.commit(tx);
-        });
-    time.settle();
-  }
-
-  private Service service(String name, Network on, int published) {
-    ServiceSpec spec = ServiceSpec.of(name, "shop/" + name);
-    Service service =
-        Service.create(
-            ids.service(),
-            spec.withLabels(Map.of("swarm4j.lb.algorithm", "source-hash", "owner", "somebody"))
-                .withTask(
-                    spec.task()
-                        .withContainer(
-                            spec.task().container().withEnv(Map.of("PASSWORD", "of " + name)))
-                        .withNetworks(List.of(NetworkAttachmentSpec.of(on.name()))))
-                .withEndpoint(
-                    published == 0
-                        ? EndpointSpec.NONE
-                        : EndpointSpec.publish(PortSpec.ingress(published, 80))));
-    Service given =
-        service.withEndpoint(new Endpoint(service.spec().endpoint().ports(), List.of()));
-    write(tx -> tx.put(given));
-    return given;
-  }
-
-  private Task task(Service service, Node node, Network on) {
-    Task task =
-        TaskBuilder.builder()
-            .id(ids.task())
-            .serviceId(service.id())
-            .specVersion(1)
-            .slot(new SlotKey.Numbered(++lastAddress))
-            .nodeId(node.id())
-            .desiredState(TaskState.RUNNING)
-            .status(TaskStatus.of(TaskState.RUNNING, time.now(), "started"))
-            .attachments(List.of(new Attachment(on.id(), Ip.v4(10, 0, 9, lastAddress), List.of())))
-            .build();
-    write(tx -> tx.put(task));
-    return task;
-  }
-
-  private void end(Task task) {
-    write(
-        tx ->
-            tx.put(
-                tx.task(task.id())
-                    .withStatus(TaskStatus.of(TaskState.COMPLETE, time.now(), "finished"))));
+    session.connect();
   }
 
   private List<String> known() {
@@ -264,7 +152,7 @@ class NetworkStatePublisherTest {
     end(first);
     assertThat(frontends(worker.view())).isEqualTo(frontends(store.view()));
 
-    assertThat(said.toString())
+    assertThat(worker.view().objects().toString())
         .contains("source-hash")
         .doesNotContain("PASSWORD", "somebody", "shop/shop");
     int before = said.size();
@@ -309,7 +197,7 @@ class NetworkStatePublisherTest {
                         ClusterSpec.DEFAULT.withAddressPools(
                             List.of(Subnet.parse("127.64.0.0/17"))))));
     said.clear();
-    briefing.begin(store.view(), new NetworkStateProjection());
+    session.connect();
     service("shop", front, 8080);
     assertThat(said).isEmpty();
 
@@ -342,7 +230,7 @@ class NetworkStatePublisherTest {
               }
             });
 
-    briefing.begin(store.view(), new NetworkStateProjection());
+    session.connect();
 
     assertThat(lost).hasSize(1);
     assertThat(known()).containsExactly("shop");
@@ -411,7 +299,7 @@ class NetworkStatePublisherTest {
           .isEqualTo("shop/stock");
       assertThat(worker.view().revision()).isEqualTo(store.view().revision());
     }
-    briefing.begin(store.view(), new NetworkStateProjection());
+    session.connect();
     assertThat(known()).containsExactly("shop");
   }
 }
