@@ -2,33 +2,23 @@ package io.swarm4j.examples.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.node.SwarmNode;
-import io.swarm4j.store.Change;
-import io.swarm4j.store.ChangeFeed;
-import io.swarm4j.store.Commit;
-import io.swarm4j.store.View;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Predicate;
+import java.util.function.Function;
 
 /**
  * A node in a process of its own, for measurements: obeys commands on its standard input, each a
@@ -40,40 +30,43 @@ public final class BenchNode {
   private static final String COUNT = "count";
 
   private final SwarmNode node;
-  private final Losses losses = new Losses();
 
-  private BenchNode(SwarmNode node) {
+  BenchNode(SwarmNode node) {
     this.node = node;
   }
 
   /** Directory, host name. */
   public static void main(String[] args) throws IOException {
+    SwarmNode node = builder(args).start();
+    serve(node, new BenchNode(node)::obey);
+  }
+
+  static SwarmNodeBuilder builder(String[] args) {
+    return SwarmNode.builder(Path.of(args[0])).hostname(args[1]).listen("127.0.0.1:0");
+  }
+
+  /** Answers commands until the input ends, and then ends the node and the process. */
+  static void serve(SwarmNode node, Function<String[], String> commands) throws IOException {
     ExecutorService workers = Executors.newCachedThreadPool();
-    try (SwarmNode node =
-            SwarmNode.builder(Path.of(args[0]))
-                .hostname(args[1])
-                .listen("127.0.0.1:0")
-                .cluster(ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(5)))
-                .start();
+    try (node;
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      BenchNode program = new BenchNode(node);
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] words = line.split(" ");
-        workers.execute(() -> System.out.println(words[0] + " " + program.answer(words)));
+        workers.execute(() -> System.out.println(words[0] + " " + answer(commands, words)));
       }
     }
     System.exit(0);
   }
 
-  private String answer(String[] words) {
+  private static String answer(Function<String[], String> commands, String[] words) {
     try {
-      return "OK " + obey(words);
+      return "OK " + commands.apply(words);
     } catch (RuntimeException refused) {
       return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');
     }
   }
 
-  private String obey(String[] words) {
+  String obey(String[] words) {
     return switch (words[1]) {
       case "init" -> node.init().node().toString();
       case "join" -> node.join(words[2], words[3]).node().toString();
@@ -87,74 +80,8 @@ public final class BenchNode {
       case "revision" -> String.valueOf(node.swarm().view().revision());
       case "leader" -> leader();
       case "complete" -> String.valueOf(complete(Integer.parseInt(words[2])));
-      case "ready" -> count(view().nodes(), each -> isWorker(each, NodeState.READY));
-      case "running" -> count(view().tasks(), task -> task.state() == TaskState.RUNNING);
-      case "successors" -> leader().isEmpty() || leader().equals(words[2]) ? "0" : "1";
-      case "spread" -> spread(Integer.parseInt(words[2]));
-      case "heap" -> liveHeap();
-      case "watch" -> watch();
-      case "losses" -> losses.counts();
       default -> throw new IllegalArgumentException("what is " + words[1] + "?");
     };
-  }
-
-  private View view() {
-    return node.swarm().view();
-  }
-
-  private static <T> String count(List<T> objects, Predicate<T> which) {
-    return String.valueOf(objects.stream().filter(which).count());
-  }
-
-  private static boolean isWorker(Node node, NodeState state) {
-    return node.role() == NodeRole.WORKER && node.status().state() == state;
-  }
-
-  private String spread(int tasks) {
-    return node.swarm()
-        .services()
-        .create(ServiceSpec.of("spread", "idle").withReplicas(tasks))
-        .name();
-  }
-
-  private static String liveHeap() {
-    System.gc();
-    return String.valueOf(Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory());
-  }
-
-  private String watch() {
-    node.swarm().watch(view().revision(), change -> true, losses);
-    return "";
-  }
-
-  /** Counts the workers that are taken for down, and the tasks that are created. */
-  private static final class Losses implements ChangeFeed.Listener {
-    private final Set<NodeId> down = new HashSet<>();
-    private int newTasks;
-    private boolean incomplete;
-
-    @Override
-    public synchronized void changed(Commit commit, List<Change> changes) {
-      for (Change change : changes) {
-        if (change.after() instanceof Node changed && isWorker(changed, NodeState.DOWN)) {
-          down.add(changed.id());
-        } else if (change.before() == null && change.after() instanceof Task) {
-          newTasks++;
-        }
-      }
-    }
-
-    @Override
-    public synchronized void lost(long revision) {
-      incomplete = true;
-    }
-
-    synchronized String counts() {
-      if (incomplete) {
-        throw new IllegalStateException("the watch for lost nodes has fallen behind");
-      }
-      return down.size() + " " + newTasks;
-    }
   }
 
   private String increment(String service) {

@@ -34,6 +34,11 @@ final class BenchProcess implements AutoCloseable {
    * @param flags for its JVM
    */
   BenchProcess(Path folder, String name, List<String> flags) {
+    this(BenchNode.class, folder, name, flags);
+  }
+
+  /** The same with another main class. */
+  BenchProcess(Class<?> main, Path folder, String name, List<String> flags) {
     this.name = name;
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(flags);
@@ -41,7 +46,7 @@ final class BenchProcess implements AutoCloseable {
         List.of(
             "-cp",
             System.getProperty("java.class.path"),
-            BenchNode.class.getName(),
+            main.getName(),
             folder.resolve(name).toString(),
             name));
     errors = folder.resolve(name + ".err").toFile();
@@ -66,6 +71,11 @@ final class BenchProcess implements AutoCloseable {
   /** The processor time that this life has used. */
   Duration processorTime() {
     return running.process.info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
+  /** Zero where the system does not tell. */
+  double residentMegabytes() throws IOException {
+    return FootprintBench.megabytes(running.process.toHandle());
   }
 
   /** Starts it once more after it was killed. */

@@ -2,7 +2,13 @@ package io.swarm4j.examples.bench;
 
 import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
+import io.swarm4j.agent.protocol.Managers;
+import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.pki.CertificateAuthority;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
@@ -11,12 +17,12 @@ import io.swarm4j.node.internal.rpc.KnownManagers;
 import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Admission;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
+import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.node.internal.rpc.RemoteManagers;
-import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeCredentials;
-import io.swarm4j.security.Trust;
 import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.RealTime;
@@ -24,22 +30,43 @@ import io.swarm4j.time.Time;
 import java.security.KeyPair;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
  * Many workers in one process, to load managers with. Each has an identity, a certificate, a TLS
- * connection and a session of its own, and runs simulated tasks; all share a few threads.
+ * connection and a session of its own, and runs simulated tasks; all share a few threads. They
+ * receive their network state, but count it instead of decoding it.
  */
 final class Fleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
   private static final int JOINS_AT_A_TIME = 50;
+  private static final int MOST_BACKLOG = 32;
+  private static final RecordMarshaller<FromManager> WIRE =
+      new RecordMarshaller<>(FromManager.class);
 
   private final Time time = new RealTime();
   private final GrpcEventLoops connections = new GrpcEventLoops("fleet-net", time);
   private final Loop loop = time.newLoop("fleet-agents");
   private final List<Agent> agents = new ArrayList<>();
+  private final Set<NodeId> registered = ConcurrentHashMap.newKeySet();
+  private final Set<NodeId> told = new HashSet<>();
+  private final Queue<ManagerClient> clients = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger backlog = new AtomicInteger();
+  private final AtomicInteger repeated = new AtomicInteger();
+  private long bytes;
+  private volatile long lastTold = System.nanoTime();
+
+  /** The messages that workers have got, without heartbeats and before TLS. */
+  record Traffic(int workers, long bytes) {}
 
   /** Joins more nodes through the leader; they have no session yet. */
   void join(String joinToken, String leader, int count) {
@@ -48,7 +75,7 @@ final class Fleet implements AutoCloseable {
       for (int from = 0; from < count; from += JOINS_AT_A_TIME) {
         List<CompletableFuture<Agent>> joining =
             IntStream.range(from, Math.min(count, from + JOINS_AT_A_TIME))
-                .mapToObj(number -> join(client, token, leader, "fleet" + number))
+                .mapToObj(number -> join(client, token, leader, number))
                 .toList();
         joining.forEach(agent -> agents.add(agent.join()));
       }
@@ -56,34 +83,95 @@ final class Fleet implements AutoCloseable {
   }
 
   private CompletableFuture<Agent> join(
-      ManagerClient client, JoinToken token, String leader, String name) {
+      ManagerClient client, JoinToken token, String leader, int number) {
+    String name = "fleet" + number;
     KeyPair key = CertificateAuthority.newKey();
     JoinRequest request =
         new JoinRequest(token.secret(), new Payload(CertificateAuthority.request(key)), name, null);
     return client
         .call(HostPort.parse(leader), NodeProtocol.JOIN, request, CALL)
-        .thenApply(admission -> agent(key, admission))
+        .thenApply(
+            admission -> agent(key, admission, name, Ip.v4(127, 1, 0, 1).plus(number).toString()))
         .toCompletableFuture();
   }
 
-  private Agent agent(KeyPair key, Admission admission) {
-    NodeCredentials node =
-        new NodeCredentials(
-            key.getPrivate(),
-            Certificates.parse(admission.certified().chain()),
-            new Trust(Certificates.parse(admission.certified().roots())));
+  private Agent agent(KeyPair key, Admission admission, String name, String address) {
+    NodeCredentials credentials = Joining.Result.of(key, admission).credentials();
+    NodeId id = credentials.identity().node();
     ManagerClient client =
-        new ManagerClient(
-            NodeTls.client(() -> node, time), connections, node.identity().node().toString());
+        new ManagerClient(NodeTls.client(() -> credentials, time), connections, name);
+    clients.add(client);
     KnownManagers known = new KnownManagers(admission.managers(), news -> {});
-    return new Agent(
-        node.identity().node(),
-        "127.0.0.1",
-        SimulatedRuntime.instant(loop, time.newChance()),
-        loop,
-        time.newChance(),
-        new RemoteManagers(client, known, time.newChance(), news -> {}),
-        NameResolver.NONE);
+    Managers remote = new RemoteManagers(client, known, time.newChance(), news -> count(id, news));
+    SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
+    runtime.describeAs(runtime.describe().withHostname(name).withDataPathAddress(address));
+    Managers counted =
+        (receiver, closed) -> attempt(remote, receiver.andThen(said -> hear(id, said)), closed);
+    return new Agent(id, address, runtime, loop, time.newChance(), counted, NameResolver.NONE);
+  }
+
+  /**
+   * Skips an attempt while this process is behind with earlier ones. Real machines answer a
+   * handshake at once; here thousands would wait for each other's turn on two threads, and all time
+   * out. Attempts that wait for a manager are not limited.
+   */
+  private Managers.Link attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
+    if (backlog.get() >= MOST_BACKLOG) {
+      throw new UnavailableException("the fleet is behind");
+    }
+    Managers.Link link = remote.connect(receiver, closed);
+    connections
+        .group()
+        .forEach(
+            thread -> {
+              backlog.incrementAndGet();
+              thread.execute(backlog::decrementAndGet);
+            });
+    return link;
+  }
+
+  private void hear(NodeId worker, ToNode message) {
+    if (message instanceof ToNode.Registered && !registered.add(worker)) {
+      repeated.incrementAndGet();
+    }
+    if (!(message instanceof ToNode.HeartbeatHeard)) {
+      count(worker, new FromManager.Says(message));
+    }
+  }
+
+  private void count(NodeId worker, FromManager message) {
+    int size = WIRE.encode(message).length;
+    lastTold = System.nanoTime();
+    synchronized (this) {
+      told.add(worker);
+      bytes += size;
+    }
+  }
+
+  /** Since the last call. */
+  synchronized Traffic takeTraffic() {
+    Traffic traffic = new Traffic(told.size(), bytes);
+    told.clear();
+    bytes = 0;
+    return traffic;
+  }
+
+  boolean isQuietFor(Duration span) {
+    return System.nanoTime() - lastTold > span.toNanos();
+  }
+
+  /** The workers that have opened a session since {@link #forgetSessions}. */
+  int sessions() {
+    return registered.size();
+  }
+
+  /** Sessions that had to be opened again, though their leader lived. */
+  int lostSessions() {
+    return repeated.get();
+  }
+
+  void forgetSessions() {
+    registered.clear();
   }
 
   /** All nodes open their sessions, at the same moment. */
@@ -95,6 +183,7 @@ final class Fleet implements AutoCloseable {
   @Override
   public void close() {
     loop.close();
+    clients.forEach(ManagerClient::close);
     connections.close();
   }
 }

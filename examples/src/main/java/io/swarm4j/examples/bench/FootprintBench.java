@@ -163,7 +163,7 @@ final class FootprintBench {
     }
   }
 
-  private static double megabytes(ProcessHandle process) throws IOException {
+  static double megabytes(ProcessHandle process) throws IOException {
     return lines(process, "status").stream()
         .filter(line -> line.startsWith("VmRSS:"))
         .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0)

@@ -1,105 +1,218 @@
 package io.swarm4j.examples.bench;
 
+import io.swarm4j.internal.network.ManagerNetwork;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Five thousand workers with a task each, and three managers that are processes. Each worker has a
- * mutual-TLS connection of its own. All connect at the same moment, stay idle for a while, and
- * connect again when their leader is killed.
+ * Swarms of up to five thousand workers with a task each, on overlays and with published ports,
+ * under three managers that are processes. Each worker has a mutual-TLS connection of its own. All
+ * connect at the same moment, stay idle for a while, see services updated, and connect again when
+ * their leader is killed.
  */
-final class SessionsBench {
+final class SessionsBench implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionsBench.class);
+  private static final List<Integer> SIZES = List.of(10, 500, 1_000, 5_000);
   private static final int MANAGERS = 3;
-  private static final int WORKERS = 5_000;
-  private static final int SETTLE_SECONDS = 30; // by then the leader's code is compiled
-  private static final int SAMPLE_SECONDS = 10;
+  private static final int TASKS_PER_OVERLAY = 50;
+  private static final int UPDATED_TASKS = 10;
+  private static final int PUBLISHED_EVERY = 10;
+  private static final int FIRST_PORT = 8000;
+  private static final int SETTLE_MILLIS_PER_WORKER = 6; // by then the leader's code is compiled
+  private static final int SAMPLE_MILLIS = 5_000; // a heartbeat period
+  private static final int WARM_UP_UPDATES = 2;
+  private static final double MIB = 1 << 20;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
 
-  private SessionsBench() {}
+  private final int workers;
+  private final Extent extent;
+  private final BenchFolder folder = BenchFolder.make();
+  private final Fleet fleet = new Fleet();
+  private final List<BenchProcess> processes = new ArrayList<>();
+  private final List<Measurement> figures = new ArrayList<>();
+
+  private SessionsBench(int workers, Extent extent) {
+    this.workers = workers;
+    this.extent = extent;
+  }
 
   static List<Measurement> run(Extent extent) {
-    int workers = extent.of(WORKERS, 10);
-    List<BenchProcess> managers = new ArrayList<>();
-    try (BenchFolder folder = BenchFolder.make();
-        Fleet fleet = new Fleet()) {
-      try {
-        for (int i = 1; i <= MANAGERS; i++) {
-          managers.add(new BenchProcess(folder.path(), "m" + i, List.of("-Xmx1g")));
-        }
-        return measure(managers, fleet, workers, extent);
-      } finally {
-        managers.forEach(BenchProcess::close);
-      }
+    return SIZES.stream()
+        .limit(extent.of(SIZES.size(), 1))
+        .flatMap(size -> run(size, extent).stream())
+        .toList();
+  }
+
+  private static List<Measurement> run(int workers, Extent extent) {
+    try (SessionsBench bench = new SessionsBench(workers, extent)) {
+      bench.measure();
+      return bench.figures;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", stop);
     }
   }
 
-  private static List<Measurement> measure(
-      List<BenchProcess> managers, Fleet fleet, int workers, Extent extent)
+  private void measure() throws IOException, InterruptedException {
+    List<BenchProcess> managers =
+        IntStream.rangeClosed(1, MANAGERS).mapToObj(i -> start("m" + i)).toList();
+    BenchProcess worker = start("w1"); // the one worker that keeps the state that it is sent
+    connect(managers, worker);
+    deploy(managers.get(0));
+
+    String leading = managers.get(0).get("leader");
+    BenchProcess leader =
+        managers.stream().filter(each -> each.name().equals(leading)).findFirst().orElseThrow();
+    double idle = idle(leader);
+    update(leader, "internal", idle);
+    update(leader, "published", idle);
+    note("leader's resident memory", "MiB", leader.residentMegabytes());
+    note("leader's live heap", "MiB", number(leader, "heap") / MIB);
+    note("a worker's live heap", "MiB", number(worker, "heap") / MIB);
+
+    kill(leader, managers.get(managers.get(0).equals(leader) ? 1 : 0));
+    await(worker, "known", workers + MANAGERS, "nodes are still known to a worker");
+  }
+
+  private BenchProcess start(String name) {
+    BenchProcess process =
+        new BenchProcess(SessionsNode.class, folder.path(), name, List.of("-Xmx1g"));
+    processes.add(process);
+    return process;
+  }
+
+  private void connect(List<BenchProcess> managers, BenchProcess worker)
       throws InterruptedException {
     BenchProcess first = managers.get(0);
     first.get("init");
     String address = first.get("address");
     String token = first.get("token MANAGER");
     managers.stream().skip(1).forEach(other -> other.get("join " + token + " " + address));
-    fleet.join(first.get("token WORKER"), address, workers);
+    worker.get("join " + first.get("token WORKER") + " " + address);
+    fleet.join(first.get("token WORKER"), address, workers - 1);
 
+    Duration used = first.processorTime();
     long begun = System.nanoTime();
     fleet.start();
     await(first, "ready", workers, "workers have a session");
-    double connected = secondsSince(begun);
-    first.get("spread " + workers);
-    await(first, "running", workers, "tasks run");
-
-    String leaderName = first.get("leader");
-    BenchProcess leader =
-        managers.stream().filter(each -> each.name().equals(leaderName)).findFirst().orElseThrow();
-    Measurement idle = idle(leader, extent);
-    double[] heap = {Long.parseLong(leader.get("heap")) / (double) (1 << 20)};
-
-    BenchProcess witness = managers.get(managers.get(0).equals(leader) ? 1 : 0);
-    witness.get("watch");
-    long killed = System.nanoTime();
-    leader.kill();
-    await(witness, "successors " + leaderName, 1, "managers lead");
-    await(witness, "ready", workers, "workers have a session with the new leader");
-    double reconnected = secondsSince(killed);
-    String[] losses = witness.get("losses").split(" ");
-
-    return List.of(
-        single("5,000 connect at once", "s", connected, 60),
-        idle,
-        new Measurement(
-            "sessions: leader's live heap", "MiB", heap, false, Measurement.NO_TARGET, ""),
-        single("leader killed to all connected", "s", reconnected, Measurement.NO_TARGET),
-        single("workers taken for down", "nodes", Integer.parseInt(losses[0]), 0),
-        single("tasks moved", "tasks", Integer.parseInt(losses[1]), 0));
+    aim("all connect at once", "s", 60, secondsSince(begun));
+    note("all connect, leader's CPU", "s", first.processorTime().minus(used).toMillis() / 1e3);
+    await(worker, "known", workers + MANAGERS, "nodes are known to a worker");
+    note("sent to a worker to begin", "kB", traffic().bytes() / 1e3 / workers);
   }
 
-  private static Measurement single(String name, String unit, double value, double target) {
-    return new Measurement("sessions: " + name, unit, new double[] {value}, false, target, "");
+  private void deploy(BenchProcess manager) throws InterruptedException {
+    for (int i = 0; i * TASKS_PER_OVERLAY < workers; i++) {
+      int tasks = Math.min(TASKS_PER_OVERLAY, workers);
+      manager.get(
+          "deploy s" + i + " " + tasks + " " + (i % PUBLISHED_EVERY == 0 ? FIRST_PORT + 1 + i : 0));
+    }
+    manager.get("deploy internal " + UPDATED_TASKS + " 0");
+    manager.get("deploy published " + UPDATED_TASKS + " " + FIRST_PORT);
+    await(manager, "running", workers + 2 * UPDATED_TASKS, "tasks run");
   }
 
-  private static Measurement idle(BenchProcess leader, Extent extent) throws InterruptedException {
-    TimeUnit.SECONDS.sleep(extent.of(SETTLE_SECONDS, 0));
+  /** Returns the share of a core that the leader's own threads use. */
+  private double idle(BenchProcess leader) throws InterruptedException {
+    TimeUnit.MILLISECONDS.sleep((long) SETTLE_MILLIS_PER_WORKER * workers);
     double[] percent = new double[extent.samples()];
+    double work = number(leader, "work");
+    long begun = System.nanoTime();
     for (int i = 0; i < percent.length; i++) {
       Duration before = leader.processorTime();
       long from = System.nanoTime();
-      TimeUnit.MILLISECONDS.sleep(extent.of(SAMPLE_SECONDS * 1000, 100));
+      TimeUnit.MILLISECONDS.sleep(extent.of(SAMPLE_MILLIS, 100));
       percent[i] = leader.processorTime().minus(before).toMillis() / 10.0 / secondsSince(from);
     }
-    return new Measurement(
-        "sessions: heartbeats of 5,000", "% of one core", percent, false, 10, "");
+    aim("idle leader", "% of a core", 10, percent);
+    return (number(leader, "work") - work) / 1e9 / secondsSince(begun);
   }
 
-  private static void await(BenchProcess manager, String question, int wanted, String what)
+  /** What it costs the leader to replace all tasks of a service, beyond its idle load. */
+  private void update(BenchProcess leader, String service, double idle)
+      throws InterruptedException {
+    for (int i = 0; i < extent.of(WARM_UP_UPDATES, 0); i++) {
+      leader.get("update " + service);
+    }
+    traffic();
+    double[] nodes = new double[extent.samples()];
+    double[] kilobytes = new double[extent.samples()];
+    double[] millis = new double[extent.samples()];
+    for (int i = 0; i < millis.length; i++) {
+      double work = number(leader, "work");
+      long begun = System.nanoTime();
+      leader.get("update " + service);
+      Fleet.Traffic traffic = traffic();
+      millis[i] = (number(leader, "work") - work) / 1e6 - idle * 1e3 * secondsSince(begun);
+      nodes[i] = traffic.workers();
+      kilobytes[i] = traffic.bytes() / 1e3;
+    }
+    note(service + " service updated, sent to", "workers", nodes);
+    note(service + " service updated, sent", "kB", kilobytes);
+    note(service + " service updated, leader's CPU", "ms", millis);
+  }
+
+  private void kill(BenchProcess leader, BenchProcess witness) throws InterruptedException {
+    witness.get("watch");
+    fleet.forgetSessions();
+    long killed = System.nanoTime();
+    leader.kill();
+    await(witness, "successors " + leader.name(), 1, "managers lead");
+    await(fleet::sessions, workers - 1, "workers have a session with the new leader");
+    await(witness, "ready", workers, "workers are ready under the new leader");
+    note("leader killed to all connected", "s", secondsSince(killed));
+    note("sent to a worker to resume", "kB", traffic().bytes() / 1e3 / workers);
+    String[] losses = witness.get("losses").split(" ", -1);
+    aim("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
+    aim("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
+    aim("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
+  }
+
+  /** What the workers have got since the last call, once the leader has nothing more for them. */
+  private Fleet.Traffic traffic() throws InterruptedException {
+    Duration quiet =
+        ManagerNetwork.FOLLOWED_AFTER.plus(ManagerNetwork.PAUSE_PER_NODE.multipliedBy(workers));
+    await(() -> fleet.isQuietFor(quiet) ? 1 : 0, 1, "leaders have stopped sending");
+    return fleet.takeTraffic();
+  }
+
+  private void note(String name, String unit, double... samples) {
+    aim(name, unit, Measurement.NO_TARGET, samples);
+  }
+
+  private void aim(String name, String unit, double target, double... samples) {
+    String title = String.format(Locale.ROOT, "sessions: %,d workers, %s", workers, name);
+    Measurement figure = new Measurement(title, unit, samples, false, target, "");
+    LOG.info("{}", figure.line());
+    figures.add(figure);
+  }
+
+  private static double number(BenchProcess process, String question) {
+    return Double.parseDouble(process.get(question));
+  }
+
+  /** Waits until a process answers a question with at least this number. */
+  static void await(BenchProcess process, String question, int wanted, String what)
+      throws InterruptedException {
+    await(() -> Integer.parseInt(process.get(question)), wanted, what);
+  }
+
+  private static void await(IntSupplier counter, int wanted, String what)
       throws InterruptedException {
     long begun = System.nanoTime();
-    for (int count = 0; count < wanted; count = Integer.parseInt(manager.get(question))) {
+    for (int count = 0; count < wanted; count = counter.getAsInt()) {
+      LOG.debug("{} of {} {}", count, wanted, what);
       if (secondsSince(begun) > PATIENCE.toSeconds()) {
         throw new IllegalStateException(
             "after " + PATIENCE.toMinutes() + " min, only " + count + " of " + wanted + " " + what);
@@ -110,5 +223,12 @@ final class SessionsBench {
 
   private static double secondsSince(long nanoTime) {
     return (System.nanoTime() - nanoTime) / 1e9;
+  }
+
+  @Override
+  public void close() {
+    processes.forEach(BenchProcess::close);
+    fleet.close();
+    folder.close();
   }
 }
