@@ -19,18 +19,8 @@ import org.slf4j.LoggerFactory;
 final class HostFirewall {
   private static final Logger log = LoggerFactory.getLogger(HostFirewall.class);
 
-  /**
-   * Names the program of each back end of iptables: a packet has to pass both. The legacy one is
-   * not asked unless it is in use, because that would bring its table into being.
-   */
-  private static final String BACK_ENDS =
-      """
-      if ! command -v iptables-nft > /dev/null; then echo iptables; exit; fi
-      echo iptables-nft
-      if grep -qs filter /proc/net/ip_tables_names; then echo iptables-legacy; fi
-      """;
-
   private final NamespaceTools host;
+  private boolean hasBothBackEnds;
 
   HostFirewall(NamespaceTools host) {
     this.host = host;
@@ -67,7 +57,7 @@ final class HostFirewall {
   /** By the program that changes them. */
   private Map<String, FilterTable> tables() {
     Map<String, FilterTable> tables = new LinkedHashMap<>();
-    for (String program : host.run("sh", "-c", BACK_ENDS).lines().toList()) {
+    for (String program : backEnds()) {
       try {
         tables.put(program, FilterTable.parse(host.run(program, "-w", "-S")));
       } catch (KernelException absent) {
@@ -75,6 +65,27 @@ final class HostFirewall {
       }
     }
     return tables;
+  }
+
+  /**
+   * The program of each back end of iptables: a packet has to pass both. The legacy one is not
+   * asked unless it is in use, because that would bring its table into being.
+   */
+  private List<String> backEnds() {
+    hasBothBackEnds =
+        hasBothBackEnds || !host.run("sh", "-c", "command -v iptables-nft || true").isBlank();
+    if (!hasBothBackEnds) {
+      return List.of("iptables");
+    }
+    return isLegacyInUse() ? List.of("iptables-nft", "iptables-legacy") : List.of("iptables-nft");
+  }
+
+  private boolean isLegacyInUse() {
+    try {
+      return host.procNet("ip_tables_names").contains("filter");
+    } catch (KernelException unreadable) {
+      return false;
+    }
   }
 
   /** In one step. It fails if others have changed the table since: the next check tries again. */

@@ -7,7 +7,9 @@ import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.Overlay;
 import io.swarm4j.network.dataplane.kernel.NatTable.Family;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -32,7 +34,18 @@ final class HostRouting {
       "ip $0 rule show table $1; ip $0 route show table main proto kernel | sed 's/^/main /';"
           + " ip $0 route show table $1 2> /dev/null | sed 's/^/own /'";
 
+  /** The same entries from one process instead of six, in a form that is only compared. */
+  private static final String GLANCE =
+      "rule show table "
+          + TABLE
+          + "\nroute show table main proto kernel\nroute show table "
+          + TABLE
+          + "\n";
+
   private final NamespaceTools host;
+
+  /** What was wanted and what a glance showed, when the two last agreed. */
+  private final Map<Family, String> agreed = new EnumMap<>(Family.class);
 
   HostRouting(NamespaceTools host) {
     this.host = host;
@@ -42,6 +55,29 @@ final class HostRouting {
   boolean put(List<Overlay> overlays) {
     boolean changed = put(Family.V4, overlays);
     return hasIpv6(overlays) ? put(Family.V6, overlays) || changed : changed;
+  }
+
+  /** The same at less cost where nothing has changed since the last call. */
+  boolean restore(List<Overlay> overlays) {
+    boolean changed = restore(Family.V4, overlays);
+    return hasIpv6(overlays) ? restore(Family.V6, overlays) || changed : changed;
+  }
+
+  private boolean restore(Family family, List<Overlay> overlays) {
+    String seen;
+    try {
+      seen =
+          wanted(family, overlays)
+              + host.commands()
+                  .run(host.namespace().command("ip", option(family), "-batch", "-"), GLANCE);
+    } catch (KernelException noTable) {
+      return put(family, overlays);
+    }
+    if (!seen.equals(agreed.get(family)) && put(family, overlays)) {
+      return true;
+    }
+    agreed.put(family, seen);
+    return false;
   }
 
   /** Turns those of some overlays into those of others. */

@@ -147,7 +147,7 @@ final class KernelState {
 
   /** Puts routes and the rules of iptables back in place; returns whether any was not. */
   boolean restoreRules(KernelConfig inForce) {
-    boolean routes = routing.put(inForce.overlays());
+    boolean routes = routing.restore(inForce.overlays());
     return firewall.open() || routes;
   }
 

@@ -165,6 +165,7 @@ class HostRoutingTest {
 
   @Test
   void theRoutesOfAnEarlierVersionMoveAsideAndDeletedRulesComeBack() {
+    assertThat(join(planes.get(0).restoreIfFlushed())).isFalse();
     String before = sh("h1", "ip rule show");
     sh("h1", "ip rule del pref 100 fwmark 0x2000/0x2000; ip route flush table 5344");
     sh("h1", "ip route add " + SUBNET + " dev s4jb4097 proto kernel");
