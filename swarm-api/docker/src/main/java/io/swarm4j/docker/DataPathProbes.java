@@ -71,6 +71,8 @@ final class DataPathProbes {
   private final Loop loop;
   private final Map<NodeId, Instant> heard = new HashMap<>();
   private final Map<NodeId, Instant> answered = new HashMap<>();
+  private View listed = View.EMPTY;
+  private List<Peer> ready = List.of();
   private int greeted;
   private @Nullable Ip confirmed;
   private @Nullable Instant silentSince;
@@ -91,8 +93,17 @@ final class DataPathProbes {
 
   /** Those that take probes, beginning after this node, so that all are greeted equally. */
   private List<Peer> peers() {
+    View view = states.get();
+    if (view != listed) {
+      listed = view;
+      ready = peers(view);
+    }
+    return ready;
+  }
+
+  private List<Peer> peers(View view) {
     List<Peer> peers = new ArrayList<>();
-    for (Node node : states.get().nodes()) {
+    for (Node node : view.nodes()) {
       Peer peer = peer(node);
       if (peer != null
           && !node.id().equals(self)
