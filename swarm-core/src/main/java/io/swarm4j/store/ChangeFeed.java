@@ -38,6 +38,7 @@ public final class ChangeFeed implements AutoCloseable {
 
   private final Object lock = new Object();
   private final List<Watch> watches = new ArrayList<>();
+  private final long mostKept;
   private Commit[] ring;
   private long first = 1; // oldest revision kept
   private long last; // newest revision published
@@ -51,10 +52,16 @@ public final class ChangeFeed implements AutoCloseable {
 
   /** A feed without commits. */
   public ChangeFeed() {
-    this(null, null);
+    this(null, null, KEPT_BYTES);
   }
 
-  private ChangeFeed(@Nullable ChangeFeed source, @Nullable ScopeId scope) {
+  /** A feed that keeps few commits, for watchers that start afresh when they are lost. */
+  static ChangeFeed small() {
+    return new ChangeFeed(null, null, OLD_BYTES);
+  }
+
+  private ChangeFeed(@Nullable ChangeFeed source, @Nullable ScopeId scope, long mostKept) {
+    this.mostKept = mostKept;
     this.source = source;
     this.scope = scope;
     this.ring = new Commit[source == null ? 1024 : 0];
@@ -66,7 +73,7 @@ public final class ChangeFeed implements AutoCloseable {
    * @param id null for the default scope
    */
   public ChangeFeed in(@Nullable ScopeId id) {
-    return new ChangeFeed(this, id);
+    return new ChangeFeed(this, id, 0);
   }
 
   /** Gets committed changes, one call at a time, on the executor given to {@link #watch}. */
@@ -178,7 +185,7 @@ public final class ChangeFeed implements AutoCloseable {
     Instant old = commit.at().minus(KEPT_TIME);
     while (first < last) {
       int slot = (int) (first % ring.length);
-      if (kept <= (ring[slot].at().isBefore(old) ? OLD_BYTES : KEPT_BYTES)) {
+      if (kept <= (ring[slot].at().isBefore(old) ? OLD_BYTES : mostKept)) {
         break;
       }
       kept -= weight(ring[slot]);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class FollowedState implements AutoCloseable {
-  private final ChangeFeed feed = new ChangeFeed();
+  private final ChangeFeed feed = ChangeFeed.small();
   private volatile View view = View.EMPTY;
   private @Nullable Following source;
 

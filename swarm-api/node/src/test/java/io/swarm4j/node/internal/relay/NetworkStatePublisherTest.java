@@ -212,28 +212,37 @@ class NetworkStatePublisherTest extends PublishedStore {
   void anotherManagerStartsAfreshAndWatchersAreToldOfIt() {
     service("shop", front, 8080);
     List<Long> lost = new ArrayList<>();
-    worker
-        .feed()
-        .watch(
-            worker.view().revision(),
-            change -> true,
-            Runnable::run,
-            new ChangeFeed.Listener() {
-              @Override
-              public void changed(Commit commit, List<Change> changes) {
-                throw new AssertionError(commit);
-              }
-
-              @Override
-              public void lost(long revision) {
-                lost.add(revision);
-              }
-            });
+    worker.feed().watch(worker.view().revision(), change -> true, Runnable::run, onlyLost(lost));
 
     session.connect();
 
     assertThat(lost).hasSize(1);
     assertThat(known()).containsExactly("shop");
+  }
+
+  @Test
+  void aWorkerKeepsOnlyItsRecentChanges() throws Exception {
+    long first = worker.view().revision();
+    for (int i = 0; i < 5000; i++) {
+      worker.change(first + i, List.of(there), List.of());
+    }
+    List<Long> lost = new ArrayList<>();
+    worker.feed().follow(first, Runnable::run, onlyLost(lost)).close();
+    assertThat(lost).containsExactly(first);
+  }
+
+  private static ChangeFeed.Listener onlyLost(List<Long> lost) {
+    return new ChangeFeed.Listener() {
+      @Override
+      public void changed(Commit commit, List<Change> changes) {
+        throw new AssertionError(commit);
+      }
+
+      @Override
+      public void lost(long revision) {
+        lost.add(revision);
+      }
+    };
   }
 
   private NodeTls.Source newKey() {
