@@ -99,6 +99,16 @@ class LauncherSizingTest {
     assertThat(flags("--data manager", Map.of()).contains(SERIAL)).isEqualTo(small);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1g, true", "768m, true", "2048M, true", "4096m, false", "12g, false"})
+  void aManagerIsSmallWhereTheOperatorSaysThatMemoryIsScarce(String memory, boolean small)
+      throws Exception {
+    assertThat(
+            flags("--data manager", Map.of("SWARM_JAVA_OPTS", "-XX:MaxRAM=" + memory))
+                .contains(SERIAL))
+        .isEqualTo(small);
+  }
+
   @Test
   void aNodeThatCarriesTrafficKeepsTheOptimizingCompiler() throws Exception {
     assertThat(flags("--data worker", Map.of())).doesNotContain(CLIENT_COMPILER);
@@ -110,9 +120,10 @@ class LauncherSizingTest {
   @CsvSource({
     "SWARM_JAVA_OPTS, -XX:+UseG1GC, -XX:+UseSerialGC",
     "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:NewRatio=5",
-    "JDK_JAVA_OPTIONS, -Xms1g, -Xms48m",
+    "JDK_JAVA_OPTIONS, -Xms1g, -Xms32m",
+    "JDK_JAVA_OPTIONS, -XX:+UsePerfData, -XX:-UsePerfData",
     "JDK_JAVA_OPTIONS, @flags, -XX:+UseSerialGC",
-    "SWARM_JAVA_OPTS, -Xmx40m, -Xms48m",
+    "SWARM_JAVA_OPTS, -Xmx30m, -Xms32m",
     "SWARM_JAVA_OPTS, -XX:MinHeapFreeRatio=50, -XX:MaxHeapFreeRatio=40",
     "JAVA_TOOL_OPTIONS, -XX:TieredStopAtLevel=4, -XX:TieredStopAtLevel=1"
   })

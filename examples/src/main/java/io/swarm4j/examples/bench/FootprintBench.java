@@ -18,12 +18,14 @@ import java.util.stream.Stream;
 /**
  * The resident memory and the idle processor time of an installed manager and worker with their
  * Docker Engines, beside a manager and a worker of Docker's swarm mode. The four hosts run the same
- * number of containers at the same time; the containers and their shims do not count.
+ * number of containers at the same time; the containers and their shims do not count. The nodes are
+ * sized as on servers with 1 GB.
  */
 final class FootprintBench {
   /** A name under which a pull is refused at once: both ask the registry before each task. */
   private static final String IMAGE = "127.0.0.1:1/customer";
 
+  private static final List<String> SMALL_SERVER = List.of("env", "JDK_JAVA_OPTIONS=-XX:MaxRAM=1g");
   private static final int HOSTS = 4;
   private static final int CONTAINERS = 40;
   private static final int SETTLE_MILLIS = 30_000;
@@ -67,7 +69,7 @@ final class FootprintBench {
   private static InstalledNode start(
       TestBed bed, int host, String program, Path folder, String entry) throws IOException {
     return InstalledNode.start(
-        bed.on(host, program),
+        Stream.concat(SMALL_SERVER.stream(), bed.on(host, program).stream()).toList(),
         folder.resolve("n" + host),
         "docker-host = " + bed.engine(host),
         "data-plane = kernel",
