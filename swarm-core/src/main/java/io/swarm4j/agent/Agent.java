@@ -325,9 +325,8 @@ public final class Agent implements AutoCloseable {
     retryLater();
   }
 
-  /** For a reason of this node alone, so it need not give way to others. */
   private void reconnect(String why) {
-    backoff.spreadOver(null);
+    backoff.skipSpread();
     lost(connection, why);
   }
 

@@ -19,11 +19,15 @@ final class Backoff {
   /** Shorter than a leader waits for the last of many nodes. */
   private static final Duration LONGEST_IF_BUSY = Duration.ofSeconds(20);
 
+  /** The spread of the smallest swarm whose leader waits that long. */
+  private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
+
   private final Chance chance;
   private Duration range = Duration.ZERO;
   private Duration spread = Duration.ZERO;
   private int unanswered;
   private boolean busy;
+  private boolean amongFew;
 
   Backoff(Chance chance) {
     this.chance = chance;
@@ -39,6 +43,12 @@ final class Backoff {
   /** Widens the next wait, so that the nodes of a lost leader do not all come at once. */
   void spreadOver(@Nullable Duration time) {
     spread = Objects.requireNonNullElse(time, Duration.ZERO);
+    amongFew = spread.compareTo(SPREAD_OF_MANY) < 0;
+  }
+
+  /** The next attempt is for a reason of this node alone, so it need not give way to others. */
+  void skipSpread() {
+    spread = Duration.ZERO;
   }
 
   /**
@@ -59,7 +69,7 @@ final class Backoff {
 
   /** A connection was closed before its registration had an answer. */
   void closedAfter(Duration waited) {
-    busy = waited.compareTo(QUEUED) >= 0;
+    busy = !amongFew && waited.compareTo(QUEUED) >= 0;
   }
 
   /** A registration has had no answer within its {@link #limit}. */

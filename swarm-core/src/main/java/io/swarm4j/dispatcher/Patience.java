@@ -3,6 +3,7 @@ package io.swarm4j.dispatcher;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -27,7 +28,6 @@ final class Patience {
   private static final Duration SHORTEST = Duration.ofSeconds(30);
 
   private static final Duration PER_NODE = Duration.ofMillis(20);
-  private static final Duration LOOK = Duration.ofSeconds(5);
 
   private final Set<NodeId> awaited = new HashSet<>();
   private int peak;
@@ -56,7 +56,13 @@ final class Patience {
    */
   private void waitForTheRest(Transaction tx) {
     fewest = awaited.size();
-    until = tx.now().plus(SHORTEST).plus(PER_NODE.multipliedBy(fewest));
+    until = tx.now().plus(shortest(tx)).plus(PER_NODE.multipliedBy(fewest));
+  }
+
+  /** Agents with leases hardly back off. */
+  private static Duration shortest(Transaction tx) {
+    FailoverTiming timing = FailoverTiming.of(tx.cluster().spec());
+    return timing == null ? SHORTEST : timing.fence();
   }
 
   /** Whether the leader is waiting for many nodes, or for the last of them. */
@@ -71,7 +77,7 @@ final class Patience {
         tx -> {
           if (lasts(tx)) { // the end comes closer when nodes return
             Duration rest = Duration.between(tx.now(), until);
-            await(control, rest.compareTo(LOOK) < 0 ? rest : LOOK, giveUp);
+            await(control, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
           } else {
             giveUp.accept(tx);
           }

@@ -278,9 +278,10 @@ class AgentSessionTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 0, 300", "6, 10000, 20000"})
-  void aNodeThatABusyManagerHasShedWaitsLongerThanOneThatWasCutOff(
-      int queuedSeconds, long from, long to) {
+  @CsvSource({"PT6S, 1, 0, 300", "PT6S, 6, 10000, 20000", "PT0.01S, 6, 0, 300"})
+  void onlyANodeThatTheBusyManagerOfALargeSwarmHasShedWaitsLong(
+      Duration spread, int queuedSeconds, long from, long to) {
+    manager.spread = spread;
     List<Long> waits =
         waitsAfter(
             () -> {

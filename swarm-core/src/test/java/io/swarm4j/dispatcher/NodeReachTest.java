@@ -359,7 +359,7 @@ class NodeReachTest {
     }
     assertThat(back).allMatch(node -> swarm.state(node.id) == NodeState.READY);
 
-    swarm.passSeconds(30);
+    swarm.passSeconds(failover == null ? 30 : 5);
     assertThat(swarm.state(dead.id)).isEqualTo(NodeState.DOWN);
   }
 
