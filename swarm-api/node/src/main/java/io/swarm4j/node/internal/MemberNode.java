@@ -657,6 +657,7 @@ public final class MemberNode implements AutoCloseable {
 
   private void demote() {
     stopManaging();
+    watchLoop.execute(networkState::takeOver);
     directory.clearLog();
     directory.update(memory -> memory.withRaft("", Map.of()));
     LOG.info("this node is a worker now");

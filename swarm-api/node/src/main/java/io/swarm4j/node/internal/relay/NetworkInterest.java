@@ -98,7 +98,7 @@ record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean 
     return object instanceof Cluster ? Set.of(EVERYONE) : Set.of();
   }
 
-  private static boolean hasRegistered(Node node) {
+  static boolean hasRegistered(Node node) {
     return node.status().state() != Node.NodeState.UNKNOWN
         || !node.description().equals(NodeDescription.UNKNOWN.withHostname(node.hostname()));
   }

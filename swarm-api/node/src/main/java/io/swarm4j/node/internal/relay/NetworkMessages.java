@@ -19,6 +19,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -120,7 +121,14 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
   }
 
   private List<FromManager> whole() {
-    List<List<StoreObject>> parts = parts(interest.select(table.view()));
+    List<List<StoreObject>> parts =
+        parts(
+            table.rows(interest.topics()).stream()
+                .map(row -> row.seenBy(interest))
+                .filter(Objects::nonNull)
+                .map(NetworkStateTable.Encoded::object)
+                .sorted(NetworkStateReceiver.TASKS_LAST)
+                .toList());
     return IntStream.range(0, parts.size())
         .<FromManager>mapToObj(
             i ->

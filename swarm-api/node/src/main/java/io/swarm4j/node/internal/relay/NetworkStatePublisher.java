@@ -40,7 +40,7 @@ public final class NetworkStatePublisher {
   /**
    * How many times as long changes of nodes alone are gathered: no stop of a task waits for them.
    */
-  static final int PAUSES_FOR_NODES = 10;
+  private static final int PAUSES_FOR_NODES = 10;
 
   private final Loop loop;
   private final Supplier<View> views;
@@ -75,6 +75,11 @@ public final class NetworkStatePublisher {
     reconsider(subscription, null);
   }
 
+  /** Whether a session of this worker has a subscription. */
+  public boolean serves(NodeId worker) {
+    return byNode.containsKey(worker);
+  }
+
   /** Idempotent. */
   public void unsubscribe(NetworkSubscription subscription) {
     if (byNode.remove(subscription.node, subscription)) {
@@ -101,11 +106,20 @@ public final class NetworkStatePublisher {
       }
       if (change.latest() instanceof Node node) {
         touched.add(node.id());
+        urgent |= change.before() instanceof Node before && hasMoved(before, node);
       } else {
         urgent = true;
       }
     }
     publishIfDue();
+  }
+
+  /** Traffic to its tasks is lost until the others know. */
+  private static boolean hasMoved(Node before, Node after) {
+    return NetworkInterest.hasRegistered(before)
+        && !(before.status().address().equals(after.status().address())
+            && before.description().dataPathAddress().equals(after.description().dataPathAddress())
+            && Objects.equals(before.description().relay(), after.description().relay()));
   }
 
   private void publishIfDue() {

@@ -26,6 +26,9 @@ public final class NetworkStateReceiver {
   private final Map<Id, StoreObject> objects = new LinkedHashMap<>();
   private long revisionOfParts = -1;
 
+  /** The revision that the objects are complete for; negative if for none. */
+  private long complete = -1;
+
   public NetworkStateReceiver(FollowedState state) {
     this.state = state;
   }
@@ -54,10 +57,22 @@ public final class NetworkStateReceiver {
       long revision, boolean restart, boolean more, List<StoreObject> puts, List<Id> deletes) {
     puts.forEach(put -> objects.put(put.id(), put));
     deletes.forEach(objects::remove);
+    complete = more ? -1 : revision;
     if (!restart) {
       state.change(revision, puts.stream().sorted(TASKS_LAST).toList(), deletes);
     } else if (!more) {
-      state.restart(revision, objects.values().stream().sorted(TASKS_LAST).toList());
+      restart();
     }
+  }
+
+  /** The node's own manager has ended: what was sent meanwhile counts, unless that is older. */
+  public void takeOver() {
+    if (complete >= state.view().revision()) {
+      restart();
+    }
+  }
+
+  private void restart() {
+    state.restart(complete, objects.values().stream().sorted(TASKS_LAST).toList());
   }
 }

@@ -186,6 +186,15 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       }
     }
 
+    /**
+     * Published ports need no runtime. The call may be an old one, which a session has overtaken.
+     */
+    private void subscribeWithoutSession() {
+      if (!networkState.serves(node.node())) {
+        subscribe();
+      }
+    }
+
     /** Whether this one is alive, and of another process than {@code newcomer}. */
     boolean isTakenBy(String newcomer) {
       Duration beat = manager.store().view().cluster().spec().heartbeatPeriod();
@@ -205,7 +214,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
         return;
       }
       if (message instanceof ToManager.Unfit unfit && unfit.ended().isEmpty()) {
-        manager.loop().execute(this::subscribe); // its published ports need no runtime
+        manager.loop().execute(this::subscribeWithoutSession);
       }
       if (message instanceof ToManager.Heartbeat) {
         heartbeats.execute(() -> deal(message));

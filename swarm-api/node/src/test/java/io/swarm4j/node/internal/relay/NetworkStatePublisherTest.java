@@ -311,4 +311,17 @@ class NetworkStatePublisherTest extends PublishedStore {
     session.connect();
     assertThat(known()).containsExactly("shop");
   }
+
+  @Test
+  void aDemotedManagerUsesWhatItsNewSessionHasBroughtBeforeItsOwnStateEnded() throws Exception {
+    AutoCloseable following = worker.follow(store, outOfTheGroup -> {});
+    service("shop", front, 8080);
+    session.connect();
+    following.close();
+    assertThat(known()).isEmpty();
+
+    session.receiver.takeOver();
+
+    assertThat(known()).containsExactly("shop");
+  }
 }

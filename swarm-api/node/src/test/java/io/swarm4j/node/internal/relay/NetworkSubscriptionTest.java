@@ -29,7 +29,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is sent how much of the network state, and that it adds up to the whole. */
 class NetworkSubscriptionTest extends PublishedStore {
@@ -154,19 +153,21 @@ class NetworkSubscriptionTest extends PublishedStore {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void changesForManyWorkersAreGatheredButThoseOfTasksArriveBeforeAStopIsReleased(boolean ofTask) {
+  @CsvSource({"stop, 1", "address, 1", "states, 10"})
+  void changesForManyWorkersAreGatheredLongerUnlessTrafficDependsOnThem(String change, int pauses) {
     List<Node> nodes = nodes(2 * NetworkStatePublisher.FEW);
     Task task = task(service("shop", back, 8080), nodes.get(0), back);
     List<Worker> workers = connect(nodes);
 
     nodes.forEach(node -> mark(node, NodeState.DISCONNECTED));
-    if (ofTask) {
+    if (change.equals("stop")) {
       write(tx -> tx.put(task.withDesiredState(TaskState.SHUTDOWN)));
+    } else if (change.equals("address")) {
+      Node moved = nodes.get(0);
+      write(
+          tx -> tx.put(moved.withDescription(moved.description().withDataPathAddress("10.0.0.2"))));
     }
-    time.advance(
-        ManagerNetwork.fanOut(store.view())
-            .multipliedBy(ofTask ? 1 : NetworkStatePublisher.PAUSES_FOR_NODES));
+    time.advance(ManagerNetwork.PAUSE_PER_NODE.multipliedBy((long) nodes.size() * pauses));
 
     assertThat(workers).allMatch(worker -> worker.heard.size() == 2);
     workers.forEach(this::assertUpToDate);

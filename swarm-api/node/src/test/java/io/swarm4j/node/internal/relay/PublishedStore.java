@@ -66,7 +66,7 @@ abstract class PublishedStore {
     final NodeId id;
     final FollowedState state = new FollowedState();
     final List<FromManager> heard = new ArrayList<>();
-    private final NetworkStateReceiver receiver = new NetworkStateReceiver(state);
+    final NetworkStateReceiver receiver = new NetworkStateReceiver(state);
     private @Nullable StateChecksums checksums;
 
     /** Whether both ends speak the present protocol. */

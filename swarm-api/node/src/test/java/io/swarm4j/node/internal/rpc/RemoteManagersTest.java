@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
+import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeDescription;
@@ -16,6 +17,7 @@ import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import io.swarm4j.node.internal.rpc.NodeProtocol.JoinRequest;
 import io.swarm4j.security.JoinToken;
+import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.time.RealTime;
 import io.swarm4j.time.Time;
 import java.nio.file.Path;
@@ -23,11 +25,19 @@ import java.security.KeyPair;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A worker's sessions over real connections. */
 @Timeout(120)
@@ -36,14 +46,15 @@ class RemoteManagersTest {
   private final BlockingQueue<NetworkDelta> deltas = new LinkedBlockingQueue<>();
   private TestNodes nodes;
   private SwarmNode manager;
-  private ManagerClient client;
+  private GrpcEventLoops loops;
+  private NodeCredentials own;
   private ToManager register;
 
   @BeforeEach
   void join(@TempDir Path root) {
     nodes = new TestNodes(root);
     manager = nodes.manager();
-    GrpcEventLoops loops = nodes.own(new GrpcEventLoops("test-net", time));
+    loops = nodes.own(new GrpcEventLoops("test-net", time));
     JoinToken token = JoinToken.parse(manager.joinToken(NodeRole.WORKER));
     KeyPair key = CertificateAuthority.newKey();
     JoinRequest request =
@@ -58,7 +69,7 @@ class RemoteManagersTest {
                     NodeProtocol.JOIN,
                     request,
                     TestNodes.LIMIT)));
-    client = nodes.own(new ManagerClient(NodeTls.client(joined::credentials, time), loops, "x"));
+    own = joined.credentials();
     NodeDescription elsewhere =
         NodeDescription.UNKNOWN
             .withHostname("w1")
@@ -72,13 +83,13 @@ class RemoteManagersTest {
     nodes.close();
   }
 
-  private RemoteManagers at(String address) {
+  private RemoteManagers over(Supplier<SslContext> tls) {
     return new RemoteManagers(
-        client,
-        new KnownManagers(List.of(address), news -> {}),
+        nodes.own(new ManagerClient(tls, loops, "x")),
+        new KnownManagers(List.of(manager.address()), news -> {}),
         time.newChance(),
         news -> {
-          if (news instanceof NetworkDelta delta && delta.restart()) {
+          if (news instanceof NetworkDelta delta) {
             deltas.add(delta);
           }
         });
@@ -87,18 +98,49 @@ class RemoteManagersTest {
   private NetworkDelta firstOfSession(RemoteManagers remote) throws InterruptedException {
     try (Managers.Link link = remote.connect(said -> {}, () -> {})) {
       link.send(register);
-      return deltas.take();
+      NetworkDelta delta = deltas.take();
+      while (!delta.restart()) {
+        delta = deltas.take();
+      }
+      return delta;
     }
   }
 
-  @Test
-  void aSecondSessionBuildsOnTheStateOfTheFirst() throws InterruptedException {
+  /** Earlier releases have the TLS of the JDK, which resumes without showing a certificate. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSecondSessionBuildsOnTheStateOfTheFirst(boolean jdk) throws Exception {
     TestNodes.awaitState(manager, manager.id(), NodeState.READY);
-    RemoteManagers remote = at(manager.address());
+    SslContext tls =
+        jdk
+            ? GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .keyManager(own.key(), own.chain())
+                .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                .build()
+            : NodeTls.client(() -> own, time).get();
+    RemoteManagers remote = over(() -> tls);
 
     assertThat(firstOfSession(remote).cleared()).hasSize(StateChecksums.BUCKETS);
     assertThat(firstOfSession(remote).cleared())
         .as("at most that of its own node")
         .hasSizeLessThan(2);
+  }
+
+  @Test
+  void aCallThatTheSessionHasOvertakenDoesNotEndItsNetworkState() throws InterruptedException {
+    Supplier<SslContext> tls = NodeTls.client(() -> own, time);
+    nodes.own(over(tls).connect(said -> {}, () -> {})).send(register);
+    deltas.take();
+    BlockingQueue<ToNode> answers = new LinkedBlockingQueue<>();
+    try (Managers.Link late = over(tls).connect(answers::add, () -> {})) {
+      late.send(new ToManager.Unfit(own.identity().node(), "no engine"));
+      assertThat(answers.take()).isEqualTo(new ToNode.Refused("no engine"));
+    }
+    assertThat(deltas).noneMatch(NetworkDelta::restart);
+    deltas.clear();
+
+    nodes.worker(manager, "w2");
+
+    assertThat(deltas.take().puts()).isNotEmpty();
   }
 }
