@@ -1,6 +1,7 @@
 package io.swarm4j.examples.bench;
 
 import io.swarm4j.agent.Agent;
+import io.swarm4j.agent.AgentListener;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToNode;
@@ -107,7 +108,18 @@ final class Fleet implements AutoCloseable {
     runtime.describeAs(runtime.describe().withHostname(name).withDataPathAddress(address));
     Managers counted =
         (receiver, closed) -> attempt(remote, receiver.andThen(said -> hear(id, said)), closed);
-    return new Agent(id, address, runtime, loop, time.newChance(), counted, NameResolver.NONE);
+    Agent agent =
+        new Agent(id, address, runtime, loop, time.newChance(), counted, NameResolver.NONE);
+    agent.tell(
+        new AgentListener() {
+          @Override
+          public void inReach(boolean reached) {
+            if (reached && !registered.add(id)) {
+              repeated.incrementAndGet();
+            }
+          }
+        });
+    return agent;
   }
 
   /**
@@ -131,9 +143,6 @@ final class Fleet implements AutoCloseable {
   }
 
   private void hear(NodeId worker, ToNode message) {
-    if (message instanceof ToNode.Registered && !registered.add(worker)) {
-      repeated.incrementAndGet();
-    }
     if (!(message instanceof ToNode.HeartbeatHeard)) {
       count(worker, new FromManager.Says(message));
     }
