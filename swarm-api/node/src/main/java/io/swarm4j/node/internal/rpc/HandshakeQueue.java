@@ -27,7 +27,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   /** How long a handshake keeps its turn: a client that stands still must not hold up others. */
   static final long TURN_MILLIS = 500;
 
-  /** After this, the client of a waiting connection is about to try again. */
+  /** Before an agent gives up, and late enough for it to take the manager for busy and back off. */
   static final long WAIT_MILLIS = 6000;
 
   private final Map<SocketAddress, Future<?>> turns = new HashMap<>();
