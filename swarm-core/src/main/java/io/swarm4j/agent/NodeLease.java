@@ -69,7 +69,13 @@ final class NodeLease {
       return; // the clock was set back, so the age of the answer is unknown
     }
     timing = told;
-    timer.cancel();
+    if (watchdog == null) {
+      timer.cancel();
+    } else {
+      // There a timer that is due comes first. After a pause of the process an answer can be here
+      // before the watchdog has woken, and successors of the fenced tasks may run by then.
+      watchdog.execute(timer::cancel);
+    }
     if (told != null) {
       end = sent.plus(told.lease()).minus(unconfirmed == null ? Duration.ZERO : unconfirmed);
       Duration left = end.isAfter(now) ? Duration.between(now, end) : Duration.ZERO;

@@ -7,10 +7,18 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A failover time of 60 s makes a lease of 27 s. */
 class NodeLeaseTest {
@@ -96,5 +104,31 @@ class NodeLeaseTest {
     manager.loop.close();
 
     assertEndsAfter(27);
+  }
+
+  /** On real loops, whose threads wake in any order after a pause of the process. */
+  @Test
+  @Timeout(60)
+  void aRenewalThatOvertakesTheWatchdogDoesNotUndoAnExpiry() {
+    List<FailoverTiming> expiries = new CopyOnWriteArrayList<>();
+    Time time = new RealTime();
+    try (Loop agent = time.newLoop("agent");
+        Loop watchdog = time.newLoop("lease")) {
+      NodeLease lease = new NodeLease(agent, expiries::add);
+      lease.watchOn(watchdog);
+      Duration failover = Duration.ofMinutes(10);
+      Runnable expireAndRenew =
+          () -> {
+            lease.renew(failover, failover, agent.now());
+            lease.renew(failover, Duration.ZERO, agent.now());
+          };
+
+      CompletableFuture.runAsync(
+              () -> CompletableFuture.runAsync(expireAndRenew, agent).join(), watchdog)
+          .thenRunAsync(() -> {}, watchdog)
+          .thenRunAsync(() -> {}, agent)
+          .join();
+    }
+    assertThat(expiries).hasSize(1);
   }
 }
