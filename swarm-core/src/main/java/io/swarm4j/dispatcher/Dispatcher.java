@@ -67,7 +67,7 @@ public final class Dispatcher implements Reconciler {
   private static final String NOT_LEADING = "this manager does not lead the swarm";
   private static final double HEARTBEAT_JITTER = 0.1;
 
-  /** About what a leader needs to open a session. */
+  /** Agents take a spread of 500 ms for a swarm that is large enough for {@link Patience}. */
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
   private static final int MOST_REGISTRATIONS = 3;
