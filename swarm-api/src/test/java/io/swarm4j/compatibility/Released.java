@@ -18,10 +18,19 @@ import java.util.zip.ZipInputStream;
  * @param version also the name of the folder
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.2.0");
+  static final Released LATEST = new Released("0.3.0");
 
   static List<Released> all() {
-    return List.of(new Released("0.1.0"), LATEST);
+    return List.of(new Released("0.1.0"), new Released("0.2.0"), LATEST);
+  }
+
+  /** Those without scopes, volumes and records. */
+  static List<Released> beforeLevel3() {
+    return all().subList(0, 2);
+  }
+
+  static List<Released> sinceLevel2() {
+    return all().subList(1, all().size());
   }
 
   InputStream open(String name) {
@@ -48,6 +57,15 @@ record Released(String version) {
       properties.load(file);
     }
     return properties.getProperty(name);
+  }
+
+  /** The ids, tokens and revisions that were noted beside unpacked data when it was written. */
+  static Properties expected(Path directory) throws IOException {
+    Properties properties = new Properties();
+    try (InputStream file = Files.newInputStream(directory.resolve("expected.properties"))) {
+      properties.load(file);
+    }
+    return properties;
   }
 
   /** A copy of a data directory. */

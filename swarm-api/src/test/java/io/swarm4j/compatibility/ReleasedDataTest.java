@@ -130,13 +130,13 @@ class ReleasedDataTest {
 
   /** The ports of that day may be taken here. */
   private static Path onAnyPort(Path node) throws IOException {
-    replace(node.resolve("places.properties"), "listen=.*", "listen=127.0.0.1:0");
+    replace(node.resolve("places.properties"), "listen=.+", "listen=127.0.0.1:0");
     replace(node.resolve("node.properties"), "raft=.*", "raft=");
     return node;
   }
 
   private static void replace(Path file, String line, String with) throws IOException {
-    Files.writeString(file, Files.readString(file).replaceFirst(line, with));
+    Files.writeString(file, Files.readString(file).replaceAll(line, with));
   }
 
   private void assertHasEverything(SwarmNode manager) throws IOException {

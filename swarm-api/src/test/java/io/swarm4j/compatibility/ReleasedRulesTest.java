@@ -12,13 +12,21 @@ import io.swarm4j.model.TopologyLimit;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What feature level 2 added opens as 0.2.0 stored it: placement rules, quotas, drains, history.
+ * What feature level 2 added opens as each release stored it: placement rules, quotas, drains,
+ * history.
  */
+@ParameterizedClass
+@MethodSource("io.swarm4j.compatibility.Released#sinceLevel2")
+@Tag("slow")
 class ReleasedRulesTest {
   private static final ServiceSpec WEB =
       ServiceSpec.of("web", "web")
@@ -28,10 +36,12 @@ class ReleasedRulesTest {
           .withWish("node.labels.disk==ssd weight=20")
           .withPriority(10);
 
+  @Parameter Released released;
+
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void rulesQuotasAndTheirHistoryAreKept(int managers, @TempDir Path directory) throws Exception {
-    new Released("0.2.0").unpack("rules-" + managers, directory);
+    released.unpack("rules-" + managers, directory);
     try (Swarm swarm =
         Swarm.builder()
             .name("rules")

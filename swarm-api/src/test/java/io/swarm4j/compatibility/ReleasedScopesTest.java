@@ -3,7 +3,6 @@ package io.swarm4j.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.Swarm;
-import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a released version stored is the default scope. */
+/** What a version before 0.3.0 stored is the default scope. */
 @Tag("slow")
 @Timeout(240)
 class ReleasedScopesTest {
@@ -27,8 +26,8 @@ class ReleasedScopesTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @MethodSource("io.swarm4j.compatibility.Released#all")
-  void theFirstScopeEndsTheUpgradeAndSeesNothingOfWhatWasThere(Released released) throws Exception {
+  @MethodSource("io.swarm4j.compatibility.Released#beforeLevel3")
+  void theFirstScopeRaisesTheLevelAndSeesNothingOfWhatWasThere(Released released) throws Exception {
     released.unpack("embedded-1", directory);
     try (Swarm swarm =
         Swarm.builder()
@@ -39,11 +38,11 @@ class ReleasedScopesTest {
             .start()) {
       List<Service> stored = swarm.services().list();
       assertThat(swarm.view().objects()).extracting(StoreObject::scope).containsOnly("");
-      assertThat(swarm.view().cluster().featureLevel()).isLessThan(FeatureLevel.LATEST);
+      assertThat(swarm.view().cluster().featureLevel()).isLessThan(3);
 
       Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE);
 
-      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(FeatureLevel.LATEST);
+      assertThat(swarm.view().cluster().featureLevel()).isEqualTo(3);
       assertThat(acme.services().list()).isEmpty();
       String name = stored.get(0).name();
       acme.services().create(ServiceSpec.of(name, "web"));

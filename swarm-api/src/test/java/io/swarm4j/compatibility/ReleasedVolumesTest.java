@@ -24,9 +24,9 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Swarms of released versions store no volumes until their upgrade is finished. */
+/** Swarms of versions before 0.3.0 store no volumes until their upgrade is finished. */
 @ParameterizedClass
-@MethodSource("io.swarm4j.compatibility.Released#all")
+@MethodSource("io.swarm4j.compatibility.Released#beforeLevel3")
 @Tag("slow")
 @Timeout(240)
 class ReleasedVolumesTest {
