@@ -62,9 +62,13 @@ module io.swarm4j.core {
   exports io.swarm4j.store.history to
       io.swarm4j;
   exports io.swarm4j.time.internal to
+      io.swarm4j,
       io.swarm4j.docker,
       io.swarm4j.network,
+      io.swarm4j.node,
       io.swarm4j.process,
+      io.swarm4j.raft,
+      io.swarm4j.scheduler,
       io.swarm4j.server;
   exports io.swarm4j.volume.internal to
       io.swarm4j,

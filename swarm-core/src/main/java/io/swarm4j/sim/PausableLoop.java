@@ -49,6 +49,11 @@ record PausableLoop(Loop loop, SimulatedMachine machine) implements Loop {
   }
 
   @Override
+  public long nanoTime() {
+    return loop.nanoTime();
+  }
+
+  @Override
   public boolean isCurrent() {
     return loop.isCurrent();
   }

@@ -30,6 +30,16 @@ public interface Loop extends Executor, AutoCloseable {
   /** The present time, as stamped on objects. */
   Instant now();
 
+  /**
+   * Reads the clock on which timers run, as {@link System#nanoTime} does: only the difference of
+   * two readings means something, and no step of the wall clock changes it. The default follows
+   * {@link #now}, so a loop that wraps another should pass the call on.
+   */
+  default long nanoTime() {
+    Instant now = now();
+    return now.getEpochSecond() * 1_000_000_000L + now.getNano();
+  }
+
   /** Whether the caller runs on this loop. */
   boolean isCurrent();
 

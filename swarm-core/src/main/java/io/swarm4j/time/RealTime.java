@@ -15,6 +15,11 @@ public final class RealTime implements Time {
   }
 
   @Override
+  public long nanoTime() {
+    return System.nanoTime();
+  }
+
+  @Override
   public Loop newLoop(String name) {
     return RealLoop.start(home, name);
   }

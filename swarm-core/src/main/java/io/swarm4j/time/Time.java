@@ -13,6 +13,12 @@ public interface Time {
   /** The present time. */
   Instant now();
 
+  /** Reads the monotonic clock; see {@link Loop#nanoTime}. The default follows {@link #now}. */
+  default long nanoTime() {
+    Instant now = now();
+    return now.getEpochSecond() * 1_000_000_000L + now.getNano();
+  }
+
   /**
    * Starts a loop.
    *

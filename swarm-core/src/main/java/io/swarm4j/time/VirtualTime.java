@@ -48,6 +48,11 @@ public final class VirtualTime implements Time {
     return start.plusNanos(now);
   }
 
+  @Override
+  public long nanoTime() {
+    return now;
+  }
+
   /** How much time has passed since the start. */
   public Duration elapsed() {
     return Duration.ofNanos(now);
@@ -228,6 +233,11 @@ public final class VirtualTime implements Time {
     @Override
     public Instant now() {
       return start.plusNanos(now + skew.toNanos());
+    }
+
+    @Override
+    public long nanoTime() {
+      return now;
     }
 
     @Override

@@ -429,6 +429,11 @@ class NodeReachTest {
     }
 
     @Override
+    public long nanoTime() {
+      return inner.nanoTime();
+    }
+
+    @Override
     public boolean isCurrent() {
       return inner.isCurrent();
     }
