@@ -5,7 +5,9 @@ import io.swarm4j.internal.CallbackExecutor;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.UsageAccount;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.View;
@@ -90,14 +92,30 @@ public final class Watches {
         callbacks,
         state.known().revision(),
         commit ->
-            commit
-                .changes()
-                .forEach(change -> listener.accept(SwarmEvent.of(commit, change), commit.after())),
+            commit.changes().stream()
+                .filter(change -> !isBookkeeping(change))
+                .forEach(
+                    change -> deliver(SwarmEvent.of(commit, change), commit.after(), listener)),
         revision ->
             LOG.warn(
                 "a watcher misses events after revision {}: it was too slow, or this manager has"
                     + " caught up from a snapshot",
                 revision));
+  }
+
+  /** What the swarm stores for itself, in kinds that older programs do not know. */
+  private static boolean isBookkeeping(Change change) {
+    return change.latest() instanceof UsageAccount
+        || (change.latest() instanceof StoredRecord record && record.isReserved());
+  }
+
+  /** A listener that fails at one event still gets the others of the same commit. */
+  private static void deliver(SwarmEvent event, View after, BiConsumer<SwarmEvent, View> listener) {
+    try {
+      listener.accept(event, after);
+    } catch (RuntimeException fault) {
+      LOG.error("a watcher failed; it continues with the next event", fault);
+    }
   }
 
   /** Has {@code wait} fail if the swarm is closed before it is done. */

@@ -1,0 +1,120 @@
+package io.swarm4j.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.compatibility.PublicType.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** What is public stays for ever, so little is added, and that to a list which a reviewer sees. */
+class PublicTypesTest {
+  private static final Path LIST = Path.of("src/test/resources/io/swarm4j/compatibility/public-types.txt");
+  private static final Path MANUAL = Path.of("../docs/compatibility.md");
+
+  private static SurfaceRules rules;
+
+  @BeforeAll
+  static void read() throws IOException {
+    rules = new SurfaceRules(Surface.of(Released.LATEST), Surface.ofThisBuild(), openNames());
+  }
+
+  /** The names in the manual's table of types that are open to growth. */
+  private static Set<String> openNames() throws IOException {
+    return Files.readAllLines(MANUAL).stream()
+        .filter(line -> line.matches("\\| (enums|sealed types|records) \\|.*"))
+        .flatMap(line -> Pattern.compile("`([\\w.]+)`").matcher(line).results())
+        .map(name -> name.group(1))
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void everyPublicTypeAndMemberIsListed() throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (PublicType type : rules.current().values()) {
+      String kind = type.kind() == Kind.OTHER ? "" : " " + type.kind().name().toLowerCase(Locale.ROOT);
+      lines.add(type.name() + kind + (type.isMarkedInternal() ? " @Internal" : ""));
+      if (type.kind() != Kind.GENERATED) { // its members follow from the record
+        type.members().forEach(member -> lines.add("  " + member));
+      }
+    }
+    Path derived = Path.of(System.getProperty("swarm4j.build.directory"), "public-types.txt");
+    Files.write(derived, lines);
+
+    Set<String> now = qualified(lines);
+    Set<String> listed = qualified(Files.readAllLines(LIST));
+    List<String> differences = new ArrayList<>();
+    now.stream().filter(each -> !listed.contains(each)).forEach(each -> differences.add("+ " + each));
+    listed.stream().filter(each -> !now.contains(each)).forEach(each -> differences.add("- " + each));
+    assertThat(differences)
+        .as(
+            "Make what is new package-private, or move it to a package named internal. If users"
+                + " need it, commit the new list with it:%ncp %s %s%n",
+            derived, LIST.toAbsolutePath())
+        .isEmpty();
+  }
+
+  /** The lines, those of members with the name of their type. */
+  private static Set<String> qualified(List<String> lines) {
+    Set<String> qualified = new TreeSet<>();
+    String type = "";
+    for (String line : lines) {
+      boolean isMember = line.startsWith(" ");
+      type = isMember ? type : line.split(" ")[0];
+      qualified.add(isMember ? type + " " + line.strip() : line);
+    }
+    return qualified;
+  }
+
+  @Test
+  void onlyTypesThatAreOpenToGrowthGrow() {
+    assertThat(rules.growthOfClosedTypes())
+        .as(
+            "Programs of %s may switch over these types without a default, or match them by a"
+                + " pattern. Add a method, or use a type that %s names as open to growth",
+            Released.LATEST.version(), MANUAL)
+        .isEmpty();
+  }
+
+  @Test
+  void eachNameThatIsOpenToGrowthMeansOneTypeOrAPackage() {
+    assertThat(rules.openNames()).isNotEmpty();
+    for (String name : rules.openNames()) {
+      assertThat(
+              rules.current().values().stream()
+                  .filter(type -> !type.isMarkedInternal())
+                  .flatMap(
+                      type ->
+                          type.shortName().equals(name)
+                              ? Stream.of(type.name())
+                              : Stream.of(type.packageName()).filter(name::equals))
+                  .distinct())
+          .as(name)
+          .hasSize(1);
+    }
+  }
+
+  @Test
+  void typesThatAreMarkedInternalGainNothing() {
+    assertThat(rules.additionsToInternalTypes())
+        .as("These would stay for ever. Make them package-private, or move them to a package named internal")
+        .isEmpty();
+  }
+
+  @Test
+  void noNewSignatureNamesAnInternalType() {
+    assertThat(rules.newExposures())
+        .as("Types of packages named internal may change. Move the member to such a package, too")
+        .isEmpty();
+  }
+}
