@@ -16,7 +16,6 @@ import io.swarm4j.docker.RegistryCredentials;
 import io.swarm4j.engine.Caller;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.engine.EngineApi;
-import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.TlsOptions;
 import io.swarm4j.micrometer.SwarmMetrics;
 import io.swarm4j.model.Ip;
@@ -126,7 +125,7 @@ final class ServerSnippets {
   }
 
   static void issuedCertificates(SwarmNode node) {
-    EngineApi api = EngineApi.of(NodeSeat.of(node)).tls(new InetSocketAddress(2376)).start();
+    EngineApi api = EngineApi.of(node).tls(new InetSocketAddress(2376)).start();
     ClientCertificates.of(node.swarm())
         .issue(new Caller("ann", "acme", ScopeRole.DEPLOY), Duration.ofDays(90))
         .writeTo(Path.of("ann"));
@@ -134,7 +133,7 @@ final class ServerSnippets {
 
   static void tokens(SwarmNode node, Path certificate, Path key, Map<String, Caller> sessions) {
     EngineApi api =
-        EngineApi.of(NodeSeat.of(node))
+        EngineApi.of(node)
             .tls(new InetSocketAddress(2376), new TlsOptions(certificate, key, null))
             .tokens(token -> Optional.ofNullable(sessions.get(token)))
             .start();

@@ -27,6 +27,7 @@ import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.internal.routes.MonitorRoutes;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.SwarmNode;
 import io.swarm4j.time.Time;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -106,7 +107,12 @@ public final class EngineApi implements AutoCloseable {
     return new Builder(NodeSeat.embedded(swarm, node));
   }
 
-  /** The API of a node. */
+  /** The API of a node that is a process of its own. */
+  public static Builder of(SwarmNode node) {
+    return new Builder(NodeSeat.of(node));
+  }
+
+  /** The API of any kind of node. */
   public static Builder of(NodeSeat seat) {
     return new Builder(seat);
   }
