@@ -880,6 +880,15 @@
             <version>${javadoc-plugin.version}</version>
             <configuration>
               <legacyMode>true</legacyMode> <!-- the class path -->
+              <!-- the packages named internal, and those marked @Internal -->
+              <excludePackageNames>
+                *.internal:*.internal.*:
+                io.swarm4j.agent.protocol:io.swarm4j.dispatcher:io.swarm4j.orchestrator:
+                io.swarm4j.engine.http:io.swarm4j.engine.json:
+                io.swarm4j.network.allocator:io.swarm4j.network.dataplane.kernel:io.swarm4j.network.dns:
+                io.swarm4j.network.endpoint:io.swarm4j.network.lb:io.swarm4j.network.ports:
+                io.swarm4j.store.codec:io.swarm4j.store.file:io.swarm4j.store.history
+              </excludePackageNames>
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>

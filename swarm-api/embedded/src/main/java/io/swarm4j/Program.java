@@ -143,7 +143,12 @@ public final class Program {
         .orThrow();
   }
 
-  /** For other artifacts of this library. */
+  /**
+   * What the runtime is to start.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public ProgramSpec spec() {
     return spec;
   }

@@ -151,12 +151,22 @@ public final class Agent implements AutoCloseable {
     lease.watchOn(watchdog);
   }
 
-  /** For this library: reports the connections of a balancer, too; before {@link #start}. */
+  /**
+   * Reports the connections of a balancer, too; before {@link #start}.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public void countConnectionsOf(BalancedConnections balancer) {
     meter.countAlso(balancer);
   }
 
-  /** For this library: whether usage is in use, so that a new leader waits for it. Any thread. */
+  /**
+   * Whether usage is in use, so that a new leader waits for it. Any thread.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public boolean keepsUsage() {
     return meter.wasAsked();
   }

@@ -161,12 +161,22 @@ public interface State {
 
   List<Config> configs();
 
-  /** For this library: stored usage, which lags behind what {@code Swarm.usage} tells. */
+  /**
+   * Stored usage, which lags behind what {@code Swarm.usage} tells.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   default @Nullable UsageAccount usageAccount(UsageAccountId id) {
     return null;
   }
 
-  /** For this library: all of {@link #usageAccount}. */
+  /**
+   * All of {@link #usageAccount}.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   default List<UsageAccount> usageAccounts() {
     return List.of();
   }

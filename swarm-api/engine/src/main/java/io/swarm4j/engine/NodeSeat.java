@@ -121,12 +121,19 @@ public interface NodeSeat {
    * Has the swarm hold addresses for a container that the node's engine is about to run.
    *
    * @throws io.swarm4j.model.PermissionDeniedException if a network is for services alone
+   * @deprecated only for other parts of this library
    */
+  @Deprecated(since = "0.4.0")
   default Guests.Place attach(Guests.Guest guest) {
     return new Guests.Place(null, List.of());
   }
 
-  /** Lets such a container be found by the name and the id that its engine has given it. */
+  /**
+   * Lets such a container be found by the name and the id that its engine has given it.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   default void identify(Guests.Identity identity) {}
 
   /** Gives the addresses of a container back that is gone. */

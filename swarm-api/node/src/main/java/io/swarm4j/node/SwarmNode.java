@@ -640,19 +640,31 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Has the swarm hold addresses for a container that this node's engine runs by itself. For other
-   * modules of this library.
+   * Has the swarm hold addresses for a container that this node's engine runs by itself.
+   *
+   * @deprecated only for other parts of this library
    */
+  @Deprecated(since = "0.4.0")
   public Guests.Place attach(Guests.Guest guest) {
     return require().worker().attach(guest);
   }
 
-  /** Tells what the engine has called such a container. For other modules of this library. */
+  /**
+   * Tells what the engine has called such a container.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public void identify(Guests.Identity identity) {
     require().worker().identify(identity);
   }
 
-  /** Gives the addresses of such a container back. For other modules of this library. */
+  /**
+   * Gives the addresses of such a container back.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public void detach(ServiceId guest) {
     MemberNode present = member;
     if (present != null) {

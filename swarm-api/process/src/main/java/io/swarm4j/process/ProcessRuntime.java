@@ -238,7 +238,12 @@ public final class ProcessRuntime implements Runtime {
       return this;
     }
 
-    /** For other artifacts of this library. The runtime then has no image but those given. */
+    /**
+     * Extends the runtime, which then has no image but those given.
+     *
+     * @deprecated only for other parts of this library
+     */
+    @Deprecated(since = "0.4.0")
     public Builder extension(ProcessExtension added) {
       extension = added;
       return this;

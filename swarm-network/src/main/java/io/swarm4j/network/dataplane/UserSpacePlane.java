@@ -124,7 +124,12 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     return following(views, feed, name, time, machine, discovery, null);
   }
 
-  /** For this library: the same whose balancer uses the relays of injected faults, if any. */
+  /**
+   * The same whose balancer uses the relays of injected faults, if any.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public static UserSpacePlane following(
       Supplier<View> views,
       ChangeFeed feed,
@@ -466,7 +471,12 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
         : meter.read(present.stats(), queries);
   }
 
-  /** For this library: the connections that it has handed to tasks. Any thread. */
+  /**
+   * The connections that it has handed to tasks. Any thread.
+   *
+   * @deprecated only for other parts of this library
+   */
+  @Deprecated(since = "0.4.0")
   public List<Sample> takeConnections(boolean all) {
     Balancer present = balancer;
     return present == null

@@ -175,10 +175,12 @@ public final class Balancer implements AutoCloseable {
   }
 
   /**
-   * For this library: takes the counts of connections, so that each is reported once.
+   * Takes the counts of connections, so that each is reported once.
    *
    * @param all false for only those of withdrawn backends
+   * @deprecated only for other parts of this library
    */
+  @Deprecated(since = "0.4.0")
   public List<BackendConnections> takeConnections(boolean all) {
     return reconciler.takeConnections(all);
   }
@@ -274,7 +276,12 @@ public final class Balancer implements AutoCloseable {
       return this;
     }
 
-    /** For this library: the relays of injected faults; null to call backends directly. */
+    /**
+     * The relays of injected faults; null to call backends directly.
+     *
+     * @deprecated only for other parts of this library
+     */
+    @Deprecated(since = "0.4.0")
     public Builder relays(@Nullable BackendRelays relays) {
       this.relays = relays;
       return this;
