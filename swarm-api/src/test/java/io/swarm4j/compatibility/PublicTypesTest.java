@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** What is public stays for ever, so little is added, and that to a list which a reviewer sees. */
 class PublicTypesTest {
-  private static final Path LIST = Path.of("src/test/resources/io/swarm4j/compatibility/public-types.txt");
+  private static final Path LIST =
+      Path.of("src/test/resources/io/swarm4j/compatibility/public-types.txt");
   private static final Path MANUAL = Path.of("../docs/compatibility.md");
 
   private static SurfaceRules rules;
@@ -42,7 +43,8 @@ class PublicTypesTest {
   void everyPublicTypeAndMemberIsListed() throws IOException {
     List<String> lines = new ArrayList<>();
     for (PublicType type : rules.current().values()) {
-      String kind = type.kind() == Kind.OTHER ? "" : " " + type.kind().name().toLowerCase(Locale.ROOT);
+      String kind =
+          type.kind() == Kind.OTHER ? "" : " " + type.kind().name().toLowerCase(Locale.ROOT);
       lines.add(type.name() + kind + (type.isMarkedInternal() ? " @Internal" : ""));
       if (type.kind() != Kind.GENERATED) { // its members follow from the record
         type.members().forEach(member -> lines.add("  " + member));
@@ -54,8 +56,12 @@ class PublicTypesTest {
     Set<String> now = qualified(lines);
     Set<String> listed = qualified(Files.readAllLines(LIST));
     List<String> differences = new ArrayList<>();
-    now.stream().filter(each -> !listed.contains(each)).forEach(each -> differences.add("+ " + each));
-    listed.stream().filter(each -> !now.contains(each)).forEach(each -> differences.add("- " + each));
+    now.stream()
+        .filter(each -> !listed.contains(each))
+        .forEach(each -> differences.add("+ " + each));
+    listed.stream()
+        .filter(each -> !now.contains(each))
+        .forEach(each -> differences.add("- " + each));
     assertThat(differences)
         .as(
             "Make what is new package-private, or move it to a package named internal. If users"
@@ -107,7 +113,8 @@ class PublicTypesTest {
   @Test
   void typesThatAreMarkedInternalGainNothing() {
     assertThat(rules.additionsToInternalTypes())
-        .as("These would stay for ever. Make them package-private, or move them to a package named internal")
+        .as(
+            "These would stay for ever. Make them package-private, or move them to a package named internal")
         .isEmpty();
   }
 

@@ -1,0 +1,99 @@
+package io.swarm4j.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The rules find what they shall, in a release from which parts are taken away. */
+class SurfaceRulesTest {
+  private static Map<String, PublicType> whole;
+
+  private final Map<String, PublicType> before = new TreeMap<>(whole);
+
+  @BeforeAll
+  static void read() throws IOException {
+    whole = Surface.of(new Released("0.3.0"));
+  }
+
+  @Test
+  void aNewConstantSubtypeOrComponentNeedsAnOpenType() {
+    remove("model.JobSchedule$Concurrency", "QUEUE");
+    remove("model.StoreObject", "io.swarm4j.model.Volume");
+    remove("model.Meta", "owner");
+
+    assertThat(rules().growthOfClosedTypes())
+        .containsExactly(
+            "io.swarm4j.model.JobSchedule$Concurrency gains QUEUE",
+            "io.swarm4j.model.Meta gains owner",
+            "io.swarm4j.model.StoreObject gains io.swarm4j.model.Volume");
+    assertThat(rules("JobSchedule.Concurrency", "io.swarm4j.model").growthOfClosedTypes())
+        .as("a package opens its records only")
+        .containsExactly("io.swarm4j.model.StoreObject gains io.swarm4j.model.Volume");
+  }
+
+  @Test
+  void aNewMemberOrTypeIsFoundWhereTheTypeOrItsPackageIsMarkedInternal() {
+    remove("store.FeatureGate", "finishUpgrade");
+    remove("Swarm", "knownView");
+    before.remove("io.swarm4j.dispatcher.LocalManagers");
+
+    assertThat(rules().additionsToInternalTypes())
+        .containsExactly(
+            "io.swarm4j.dispatcher.LocalManagers is new",
+            "io.swarm4j.store.FeatureGate gains finishUpgrade(Transaction): void");
+  }
+
+  @Test
+  void theProtocolMayGainMessagesAndComponents() {
+    remove("agent.protocol.ToManager", "io.swarm4j.agent.protocol.ToManager$Goodbye");
+    before.remove("io.swarm4j.agent.protocol.ToManager$Goodbye");
+    remove("agent.protocol.ToManager$Register", "inventory");
+    remove("agent.protocol.ToManager$Register", "new");
+
+    assertThat(rules().growthOfClosedTypes()).isEmpty();
+    assertThat(rules().additionsToInternalTypes()).isEmpty();
+    assertThat(rules().newExposures()).isEmpty();
+  }
+
+  @Test
+  void anInternalTypeIsFoundInANewSignatureAlsoAsATypeArgument() {
+    remove("Program", "spec");
+    remove("network.lb.Balancer", "takeConnections");
+
+    assertThat(rules().newExposures())
+        .containsExactly(
+            "io.swarm4j.Program shows one in spec(): ProgramSpec",
+            "io.swarm4j.network.lb.Balancer shows one in takeConnections(boolean): List");
+  }
+
+  private SurfaceRules rules(String... open) {
+    return new SurfaceRules(before, whole, Set.of(open));
+  }
+
+  /** Takes a case, and the members of that name, out of a type of the earlier release. */
+  private void remove(String name, String part) {
+    PublicType type = before.get("io.swarm4j." + name);
+    before.put(
+        type.name(),
+        new PublicType(
+            type.name(),
+            type.kind(),
+            type.isMarkedInternal(),
+            type.supertypes(),
+            without(type.cases(), part),
+            new TreeSet<>(without(type.members(), part)),
+            Set.copyOf(without(type.exposures(), part))));
+  }
+
+  private static List<String> without(Collection<String> all, String part) {
+    return all.stream().filter(each -> !each.split("[(:]")[0].equals(part)).toList();
+  }
+}
