@@ -76,5 +76,7 @@ module io.swarm4j.core {
       io.swarm4j.scheduler;
   exports io.swarm4j.store.internal to
       io.swarm4j,
-      io.swarm4j.engine;
+      io.swarm4j.engine,
+      io.swarm4j.node,
+      io.swarm4j.raft;
 }

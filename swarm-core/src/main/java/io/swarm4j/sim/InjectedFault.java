@@ -167,6 +167,18 @@ public class InjectedFault {
         cluster -> cluster.disk(machine, Duration.ZERO, false));
   }
 
+  /**
+   * A manager's disk completes no write, while its process and its network continue. A leader gives
+   * up the lead after three election timeouts, and at least 3 s, if the others can write.
+   */
+  public static InjectedFault hangingDisk(String machine) {
+    return onMachine(
+        machine,
+        "has a disk that hangs",
+        cluster -> cluster.hangDisk(machine),
+        cluster -> cluster.disk(machine, Duration.ZERO, false));
+  }
+
   /** A machine's clock is off. */
   public static InjectedFault clockSkew(String machine, Duration skew) {
     return onMachine(

@@ -33,12 +33,19 @@ public final class RandomFaults {
       case 7 -> InjectedFault.deafness(machine);
       case 8 -> partition(chance, machines);
       case 9, 10 -> InjectedFault.network(conditions(chance));
-      case 11 -> InjectedFault.slowDisk(machine, Duration.ofMillis(chance.nextInt(2_000)));
+      case 11 -> sluggishDisk(machine, Duration.ofMillis(chance.nextInt(6_000)));
       case 12 -> InjectedFault.fullDisk(machine);
       case 13 -> InjectedFault.clockSkew(machine, Duration.ofSeconds(chance.nextInt(20) - 10L));
       case 14 -> InjectedFault.slowRuntime(machine, Duration.ofSeconds(chance.nextInt(90)));
       default -> InjectedFault.failingRuntime(machine, 0.5);
     };
+  }
+
+  /** A disk that is slow, too slow to lead with, or hangs. */
+  private static InjectedFault sluggishDisk(String machine, Duration perWrite) {
+    return perWrite.toSeconds() < 4
+        ? InjectedFault.slowDisk(machine, perWrite)
+        : InjectedFault.hangingDisk(machine);
   }
 
   private static InjectedFault partition(Chance chance, List<String> machines) {

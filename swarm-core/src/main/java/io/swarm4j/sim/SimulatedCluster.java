@@ -447,6 +447,11 @@ public final class SimulatedCluster implements AutoCloseable {
     }
   }
 
+  /** Makes a manager's disk complete no write, until the next call of {@link #disk}. */
+  void hangDisk(String name) {
+    consensus.hangDisk(name);
+  }
+
   /** Sets the clock of a machine wrong. */
   public void skewClock(String name, Duration skew) {
     SimulatedMachine machine = machine(name);

@@ -6,6 +6,7 @@ import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.sim.SimulatedLog.Proposal;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.DiskTimeout;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
@@ -206,7 +207,17 @@ final class SimulatedConsensus {
     }
     voter.diskDelay = delay;
     voter.diskFull = full;
+    voter.diskHangs = false;
     review();
+  }
+
+  /** Until the next call of {@link #disk}. */
+  void hangDisk(String name) {
+    Voter voter = voters.named(name);
+    if (voter != null) {
+      voter.diskHangs = true;
+      review();
+    }
   }
 
   void propose(Proposal proposal) {
@@ -224,10 +235,14 @@ final class SimulatedConsensus {
   private void plan(Proposal proposal) {
     String from = proposal.proposer.voter.name;
     long now = time.elapsed().toNanos();
-    long own = now + proposal.proposer.voter.diskDelay.toNanos();
+    Voter proposer = proposal.proposer.voter;
+    if (proposer.isStalledFor(diskTimeout())) {
+      loop.schedule(diskTimeout(), () -> giveWayIfOvertaken(proposal));
+    }
+    long own = proposer.diskHangs ? Long.MAX_VALUE : now + proposer.diskDelay.toNanos();
     List<long[]> acks = new ArrayList<>();
     for (Voter other : voters.all()) {
-      if (other != proposal.proposer.voter && other.isFit() && network.connects(from, other.name)) {
+      if (other != proposer && other.canWrite() && network.connects(from, other.name)) {
         long there =
             now + network.reliableLatency(from, other.name).toNanos() + other.diskDelay.toNanos();
         acks.add(new long[] {there, there + network.reliableLatency(other.name, from).toNanos()});
@@ -239,6 +254,9 @@ final class SimulatedConsensus {
     }
     acks.sort((a, b) -> Long.compare(a[1], b[1]));
     proposal.durableAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[0]);
+    if (acks.size() > needed && proposer.isStalledFor(diskTimeout())) {
+      proposal.durableAt = acks.get(needed)[0]; // a majority has it without the leader
+    }
     proposal.committedAt = needed == 0 ? own : Math.max(own, acks.get(needed - 1)[1]);
     for (Proposal before : inFlight) { // entries commit in order
       if (before == proposal) {
@@ -250,6 +268,19 @@ final class SimulatedConsensus {
     if (proposal.committedAt != Long.MAX_VALUE) {
       loop.schedule(Duration.ofNanos(proposal.committedAt - now), this::commitDue);
     }
+  }
+
+  /** A leader that has not written an entry in time steps down, if the others can write. */
+  private void giveWayIfOvertaken(Proposal proposal) {
+    SimulatedLog log = proposal.proposer;
+    if (inFlight.contains(proposal) && voters.isOvertaken(log.voter, diskTimeout())) {
+      depose();
+    }
+  }
+
+  private Duration diskTimeout() {
+    FailoverTiming timing = FailoverTiming.of(settings.get());
+    return DiskTimeout.of(timing == null ? LEAST_PATIENCE : timing.electionTimeout());
   }
 
   private void commitDue() {
@@ -284,7 +315,7 @@ final class SimulatedConsensus {
     if (log == leader) {
       log.loop.execute(() -> deliver(log, items.end()));
     } else if (!voter.pumping
-        && !voter.diskFull
+        && voter.canWrite()
         && network.connects(leader.voter.name, voter.name)) {
       voter.pumping = true;
       long upTo = items.end();
@@ -354,7 +385,9 @@ final class SimulatedConsensus {
   }
 
   private void elect() {
-    List<Voter> candidates = voters.candidates();
+    List<Voter> able = voters.candidates();
+    List<Voter> prompt = able.stream().filter(v -> !v.isStalledFor(diskTimeout())).toList();
+    List<Voter> candidates = prompt.isEmpty() ? able : prompt; // the first to store its vote wins
     SimulatedLog old = leader;
     if (candidates.isEmpty()) {
       leader = null;

@@ -22,6 +22,10 @@ final class Voter {
 
   Duration diskDelay = Duration.ZERO;
   boolean diskFull;
+
+  /** Its process still sends and answers heartbeats. */
+  boolean diskHangs;
+
   boolean pumping;
 
   Voter(String name) {
@@ -31,5 +35,15 @@ final class Voter {
   /** Whether it can take part in decisions. */
   boolean isFit() {
     return log != null && !diskFull;
+  }
+
+  /** Whether it can store an entry or a vote. */
+  boolean canWrite() {
+    return isFit() && !diskHangs;
+  }
+
+  /** Whether a write takes longer than that. */
+  boolean isStalledFor(Duration timeout) {
+    return diskHangs || diskDelay.compareTo(timeout) > 0;
   }
 }

@@ -1,10 +1,12 @@
 package io.swarm4j.sim;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Which machines have a say in the replicated log, and whom each of them can reach. */
@@ -57,8 +59,21 @@ final class Voters {
         && inReach(candidate) >= majority();
   }
 
+  /** Those that can be elected: each vote is written to a disk first. */
   List<Voter> candidates() {
-    return byName.values().stream().filter(this::canLead).toList();
+    return byName.values().stream()
+        .filter(v -> canLead(v) && v.canWrite() && writersInReach(v).count() >= majority())
+        .toList();
+  }
+
+  /** Whether a leader's disk is stalled, and those of a majority in its reach are not. */
+  boolean isOvertaken(Voter leader, Duration timeout) {
+    return leader.isStalledFor(timeout)
+        && writersInReach(leader).filter(v -> !v.isStalledFor(timeout)).count() >= majority();
+  }
+
+  private Stream<Voter> writersInReach(Voter from) {
+    return byName.values().stream().filter(v -> v.canWrite() && isInReach(from, v));
   }
 
   /**

@@ -228,6 +228,16 @@ public final class RaftLog implements ReplicatedLog {
     return node().read();
   }
 
+  /**
+   * Why this member cannot write for the time being: its disk hangs. It then gives up the lead if
+   * the others can write, and continues by itself when the disk does. Does not block.
+   *
+   * @return empty if the disk answers, or the log is not open
+   */
+  public synchronized Optional<String> trouble() {
+    return node == null || closed ? Optional.empty() : node.trouble();
+  }
+
   /** Who leads, as far as this member knows. */
   public Optional<String> leader() {
     return node().leader();

@@ -5,6 +5,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.raft.internal.ratis.BindCheck;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.DiskSpace;
+import io.swarm4j.raft.internal.ratis.DiskWatch;
 import io.swarm4j.raft.internal.ratis.Division;
 import io.swarm4j.raft.internal.ratis.DuplicateAppendFilter;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
@@ -15,6 +16,7 @@ import io.swarm4j.raft.internal.ratis.MemberWatch;
 import io.swarm4j.raft.internal.ratis.OpenConnections;
 import io.swarm4j.raft.internal.ratis.PeerConnections;
 import io.swarm4j.raft.internal.ratis.QuorumCheck;
+import io.swarm4j.raft.internal.ratis.RatisDisk;
 import io.swarm4j.raft.internal.ratis.RatisFollower;
 import io.swarm4j.raft.internal.ratis.TransportInitializer;
 import io.swarm4j.store.Log.Replica;
@@ -26,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -78,6 +81,7 @@ final class RaftNode implements AutoCloseable {
   private volatile @Nullable QuorumCheck quorum;
   private final AtomicReference<@Nullable UnavailableException> lost = new AtomicReference<>();
   private volatile boolean closing;
+  private volatile boolean diskStalled;
 
   /**
    * Describes a member.
@@ -138,6 +142,10 @@ final class RaftNode implements AutoCloseable {
       Loop looks = options.time().newLoop("swarm-raft-" + options.id() + "-watch");
       closeFirst(
           new MemberWatch(() -> MemberFile.isMissing(options.directory()), own, looks, events)
+              ::close);
+      Loop disk = options.time().newLoop("swarm-raft-" + options.id() + "-disk");
+      closeFirst(
+          new DiskWatch(new RatisDisk(own.ratis()), options.timing().diskTimeout(), disk, events)
               ::close);
       if (options.transport() instanceof RaftTransport.Tcp tcp) {
         Loop loop = options.time().newLoop("swarm-raft-" + options.id() + "-peers");
@@ -211,7 +219,8 @@ final class RaftNode implements AutoCloseable {
   }
 
   /** What this member does about what its state machine and its health check report. */
-  private final class Events implements ReplicaStateMachine.Member, MemberWatch.Findings {
+  private final class Events
+      implements ReplicaStateMachine.Member, MemberWatch.Findings, DiskWatch.Findings {
     private final Runnable reopen;
 
     Events(Runnable reopen) {
@@ -275,6 +284,38 @@ final class RaftNode implements AutoCloseable {
         beside("reopen", reopen);
       }
     }
+
+    @Override
+    public void stalled() {
+      diskStalled = true;
+      trouble().ifPresent(LOG::warn);
+    }
+
+    @Override
+    public void overtaken(String successor) {
+      LOG.warn("manager {} hands the lead to {}, which can write", options.id(), successor);
+      var unused = transferLeadership(successor); // repeated if it fails
+    }
+
+    @Override
+    public void recovered() {
+      diskStalled = false;
+      LOG.info("the disk of manager {} answers again", options.id());
+    }
+  }
+
+  /** Why this member cannot write for the time being. */
+  Optional<String> trouble() {
+    return diskStalled && lost.get() == null
+        ? Optional.of(
+            String.format(
+                Locale.ROOT,
+                "manager %s cannot write its log: the disk of %s has completed no write for more"
+                    + " than %d s. The manager continues when the disk does; check the disk",
+                options.id(),
+                options.directory(),
+                options.timing().diskTimeout().toSeconds()))
+        : Optional.empty();
   }
 
   private Division division() {

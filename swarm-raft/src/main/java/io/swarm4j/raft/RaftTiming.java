@@ -1,6 +1,7 @@
 package io.swarm4j.raft;
 
 import io.swarm4j.model.Check;
+import io.swarm4j.store.internal.DiskTimeout;
 import java.time.Duration;
 
 /**
@@ -49,5 +50,10 @@ public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
    */
   Duration longestSilence() {
     return electionAfter.multipliedBy(2);
+  }
+
+  /** How long a write to the disk may be pending before the disk counts as stalled. */
+  Duration diskTimeout() {
+    return DiskTimeout.of(electionAfter);
   }
 }

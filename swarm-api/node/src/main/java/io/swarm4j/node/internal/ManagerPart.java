@@ -66,6 +66,7 @@ import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -273,6 +274,11 @@ public final class ManagerPart implements AutoCloseable {
     NodeId named = group.leader(); // a leader that steps down still names itself for a moment
     boolean led = manager.isLeading() || (named != null && !named.equals(self));
     return manager.store().failure().isPresent() || (!led && !isOnlyManager());
+  }
+
+  /** Why this manager cannot write its log, for good or for the time being. */
+  Optional<String> logTrouble() {
+    return manager.store().failure().map(Throwable::getMessage).or(group::trouble);
   }
 
   /** Whether no other manager could lead. */

@@ -548,7 +548,7 @@ public final class MemberNode implements AutoCloseable {
     List<String> found = new ArrayList<>(addressTroubles());
     ManagerPart part = manager;
     if (part != null) {
-      part.manager().store().failure().ifPresent(why -> found.add(why.getMessage()));
+      part.logTrouble().ifPresent(found::add);
       if (part.leader() == null) {
         found.add("no manager leads the swarm, as far as this one knows");
       }

@@ -23,6 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -92,6 +93,34 @@ class RatisBehaviourTest {
     leader.getRaftServer().close();
 
     assertStays(LeaderWatch.class, () -> leader.getId().equals(follower.getInfo().getLeaderId()));
+  }
+
+  @Test
+  void aLeaderWhoseDiskHangsKeepsTheLeadAndCommitsNothing() throws Exception {
+    AtomicReference<CompletableFuture<Void>> sync =
+        new AtomicReference<>(CompletableFuture.completedFuture(null));
+    ratis.of("a", "b", "c").start("b");
+    ratis.start("c");
+    ratis.stateMachines =
+        () ->
+            new BaseStateMachine() {
+              @Override
+              public CompletableFuture<Void> flush(long index) {
+                return sync.get();
+              }
+            };
+    RaftServer.Division leader = ratis.lead();
+    long before = leader.getRaftLog().getFlushIndex();
+    sync.set(new CompletableFuture<>());
+    try {
+      var write = ratis.submit(leader, RaftClientRequest.writeRequestType());
+      PlainRatis.await(
+          () -> new RatisDisk(leader).successor(new DiskWatch.Written(before, 0)).isPresent());
+
+      assertStays(DiskWatch.class, () -> leader.getInfo().isLeader() && !write.isDone());
+    } finally {
+      sync.get().complete(null);
+    }
   }
 
   @Test

@@ -212,6 +212,11 @@ public final class ManagerGroup {
     return log;
   }
 
+  /** Why this manager cannot write its log for the time being. */
+  public Optional<String> trouble() {
+    return log.trouble();
+  }
+
   /** Asks through {@code calls} for data keys that this manager has missed. */
   public void askForKeysBy(LeaderCalls calls) {
     missing.askBy(calls);

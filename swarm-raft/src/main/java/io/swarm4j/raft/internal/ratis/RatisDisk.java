@@ -1,0 +1,64 @@
+package io.swarm4j.raft.internal.ratis;
+
+import io.swarm4j.raft.internal.ratis.DiskWatch.Written;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+
+/**
+ * Adapter that tells {@link DiskWatch} how far a member has written. It does not take the member's
+ * lock, which Ratis holds while it writes a term.
+ */
+public record RatisDisk(RaftServer.Division ratis) implements DiskWatch.Member {
+
+  @Override
+  public Written written() {
+    try {
+      return new Written(
+          ratis.getRaftLog().getFlushIndex(),
+          ratis.getRaftStorage().getMetadataFile().getMetadata().getTerm());
+    } catch (IOException unexpected) { // the file is read once, when the member starts
+      throw new UncheckedIOException(unexpected);
+    }
+  }
+
+  @Override
+  public boolean hasMoreThan(Written written) {
+    try {
+      TermIndex last = ratis.getRaftLog().getLastEntryTermIndex();
+      return (last != null && last.getIndex() > written.index())
+          || ratis.getInfo().getCurrentTerm() > written.term();
+    } catch (IllegalStateException closed) {
+      return false;
+    }
+  }
+
+  /** Ratis lists followers and their positions in the same order. */
+  @Override
+  public Optional<String> successor(Written written) {
+    long[] positions = ratis.getInfo().getFollowerMatchIndices();
+    if (positions == null) {
+      return Optional.empty();
+    }
+    List<ServerRpcProto> followers =
+        ratis.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+    Map<String, Long> ahead = new TreeMap<>();
+    for (int i = 0; i < Math.min(positions.length, followers.size()); i++) {
+      RaftPeerId id = RaftPeerId.valueOf(followers.get(i).getId().getId());
+      if (positions[i] > written.index() && ratis.getRaftConf().getPeer(id) != null) {
+        ahead.put(id.toString(), positions[i]);
+      }
+    }
+    return ahead.size() > ratis.getRaftConf().getCurrentPeers().size() / 2
+        ? ahead.keySet().stream().max(Comparator.comparing(ahead::get))
+        : Optional.empty();
+  }
+}
