@@ -94,9 +94,9 @@ public interface Container {
   default void onPort(Consumer<Integer> listener) {}
 
   /**
-   * The TCP ports that its image or service declares and that it is not known to listen on. The
-   * agent probes them until each has answered once. To be called after {@link #start} has
-   * completed.
+   * The TCP ports that its image or service declares, or that its code has announced; empty if it
+   * is known to listen on all of them. The agent probes them until the task serves. To be called
+   * after {@link #start} has completed.
    */
   default List<Integer> awaitedPorts() {
     return List.of();

@@ -1,28 +1,42 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Probes the declared ports of a task that has started, until it has listened on each. For use on
- * the agent's loop only.
+ * Probes the declared ports of a task that has started, until it serves. For use on the agent's
+ * loop only.
+ *
+ * <p>A task serves once it listens on the targets of its published ports, and on at least one port.
+ * A port that is only exposed may be a debugger's that never opens, so from then on it is awaited
+ * for a short time only.
  */
 final class PortWatch implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
+
+  /** How long a task that serves has to open the other ports that it exposes. */
+  private static final Duration SPARE_PORT_TIMEOUT = Duration.ofSeconds(3);
 
   private final Loop loop;
   private final Container container;
+  private final Set<Integer> published;
   private final Runnable changed;
-  private final Set<Integer> answered = new HashSet<>();
+  private final Set<Integer> open = new HashSet<>();
   private @Nullable Integer awaited;
   private Duration pause = FIRST_PAUSE;
   private Timer next = Timer.NONE;
+  private @Nullable Timer spareTimeout;
   private boolean closed;
 
   /**
@@ -30,54 +44,77 @@ final class PortWatch implements AutoCloseable {
    *
    * @param changed called, never from here, when {@link #awaited} has changed
    */
-  PortWatch(Loop loop, Container container, Runnable changed) {
+  PortWatch(Loop loop, Container container, ServiceSpec service, Runnable changed) {
     this.loop = loop;
     this.container = container;
+    this.published =
+        service.endpoint().ports().stream()
+            .filter(port -> port.protocol() == PortSpec.Protocol.TCP)
+            .map(PortSpec::target)
+            .collect(Collectors.toSet());
     this.changed = changed;
-    this.awaited = firstClosed();
+    this.awaited = mostWanted(closedPorts());
     if (awaited != null) {
-      next = loop.schedule(pause, this::look);
+      next = loop.schedule(pause, this::probe);
     }
   }
 
-  /** The first declared port on which the task does not listen; null once there is none. */
+  /** A declared port on which the task does not listen; null once none is awaited. */
   @Nullable Integer awaited() {
     return awaited;
   }
 
-  private @Nullable Integer firstClosed() {
-    for (Integer port : container.awaitedPorts()) {
-      if (!answered.contains(port)) {
-        return port;
-      }
-    }
-    return null;
+  private List<Integer> closedPorts() {
+    return container.awaitedPorts().stream().filter(port -> !open.contains(port)).toList();
   }
 
-  private void look() {
-    Integer port = firstClosed();
-    if (port == null || !port.equals(awaited)) {
-      awaited = port;
-      changed.run();
-    }
-    if (port != null) {
-      container
-          .listensOn(port, TIMEOUT)
-          .whenComplete(
-              (open, failure) -> loop.execute(() -> probed(port, failure == null && open)));
-    }
+  private @Nullable Integer mostWanted(List<Integer> ports) {
+    return ports.stream()
+        .filter(published::contains)
+        .findFirst()
+        .orElse(ports.isEmpty() ? null : ports.get(0));
   }
 
-  private void probed(int port, boolean open) {
+  private void probe() {
+    List<Integer> ports = closedPorts();
+    List<CompletableFuture<Boolean>> probes =
+        ports.stream()
+            .map(port -> container.listensOn(port, PROBE_TIMEOUT).toCompletableFuture())
+            .map(probe -> probe.exceptionally(failure -> false))
+            .toList();
+    var unused =
+        CompletableFuture.allOf(probes.toArray(CompletableFuture[]::new))
+            .thenRunAsync(() -> probed(ports, probes), loop);
+  }
+
+  private void probed(List<Integer> ports, List<CompletableFuture<Boolean>> probes) {
     if (closed) {
       return;
     }
-    if (open) {
-      answered.add(port);
-      look();
-    } else { // slowly growing pauses: the delay stays a small share of the time to start
-      next = loop.schedule(pause, this::look);
-      pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause.dividedBy(8)) : pause;
+    for (int i = 0; i < ports.size(); i++) {
+      if (probes.get(i).join()) {
+        open.add(ports.get(i));
+      }
+    }
+    Integer port = mostWanted(closedPorts());
+    if (port != null) {
+      // Slowly growing pauses: the delay stays a small share of the time to start.
+      next = loop.schedule(pause, this::probe);
+      pause = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(8)) : pause;
+      if (spareTimeout == null && !open.isEmpty() && !published.contains(port)) {
+        spareTimeout = loop.schedule(SPARE_PORT_TIMEOUT, () -> await(null));
+      }
+    }
+    await(port);
+  }
+
+  private void await(@Nullable Integer port) {
+    if (port == null) {
+      close();
+    }
+    if (port == null || !port.equals(awaited)) {
+      awaited = port;
+      changed.run();
     }
   }
 
@@ -85,5 +122,8 @@ final class PortWatch implements AutoCloseable {
   public void close() {
     closed = true;
     next.cancel();
+    if (spareTimeout != null) {
+      spareTimeout.cancel();
+    }
   }
 }

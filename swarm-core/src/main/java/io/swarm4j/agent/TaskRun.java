@@ -345,7 +345,8 @@ final class TaskRun {
 
   /** Starts the health checks of a task, which runs once it has passed them. */
   private void watchHealth(Container present) {
-    ports = new PortWatch(loop, present, this::running);
+    ports =
+        new PortWatch(loop, present, Objects.requireNonNull(assignment).service(), this::running);
     boolean passed = status.state() == TaskState.RUNNING;
     TaskHealth known =
         passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;

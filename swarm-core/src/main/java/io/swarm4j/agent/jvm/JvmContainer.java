@@ -291,6 +291,10 @@ final class JvmContainer extends SteppedContainer {
 
   @Override
   public CompletionStage<Boolean> listensOn(int port, Duration timeout) {
+    LiveTask task = live;
+    if (task != null && task.ports().contains(port)) {
+      return CompletableFuture.completedFuture(true);
+    }
     return work.callWithin(
         timeout,
         () -> {
@@ -305,9 +309,11 @@ final class JvmContainer extends SteppedContainer {
   public List<Integer> awaitedPorts() {
     LiveTask task = live;
     TreeSet<Integer> ports = declaredPorts(prepared());
-    if (task != null) {
-      task.ports().forEach(ports::remove);
+    List<Integer> announced = task == null ? List.of() : task.ports();
+    if (announced.containsAll(ports)) {
+      return List.of();
     }
+    ports.addAll(announced);
     return List.copyOf(ports);
   }
 
