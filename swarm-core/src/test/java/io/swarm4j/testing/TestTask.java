@@ -6,6 +6,7 @@ import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.GenericResource;
@@ -25,6 +26,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +50,7 @@ public final class TestTask {
   private final List<NetworkAttachmentSpec> networks = new ArrayList<>();
 
   private TaskSpec.LogDriver log;
+  private DisconnectPolicy disconnect;
 
   private TestTask(ContainerSpec container) {
     this.container = container;
@@ -155,6 +158,12 @@ public final class TestTask {
     return this;
   }
 
+  /** Makes its service a fenced one. */
+  public TestTask fenced() {
+    disconnect = new DisconnectPolicy.Fence(Duration.ZERO);
+    return this;
+  }
+
   /** The finished task. */
   public TaskContext context() {
     Task task =
@@ -174,6 +183,7 @@ public final class TestTask {
             .name("test")
             .labels(labels)
             .endpoint(endpoint)
+            .disconnect(disconnect)
             .task(
                 TaskSpec.builder()
                     .container(container)

@@ -142,7 +142,9 @@ final class JvmContainer extends SteppedContainer {
     TreeSet<Integer> ports = declaredPorts(found);
     List<Object> entryPoints = new ArrayList<>(found.commands().values());
     entryPoints.add(found.code());
-    TaskThreads threads = new TaskThreads(time, threadName, new ThreadOwnership(entryPoints));
+    TaskThreads threads =
+        new TaskThreads(
+            time, threadName, new ThreadOwnership(entryPoints, context.service().isFenced()));
     LiveTask started =
         new LiveTask(
             context, args(), ports, log, time, threads, work, this::lingers, this::hasEnded);

@@ -21,10 +21,11 @@ import java.util.function.BooleanSupplier;
  *
  * <p>When its code returns, throws or is killed, what it {@linkplain #own owns} is closed and its
  * threads are interrupted. It has ended when they have; until then it is {@linkplain
- * io.swarm4j.model.TaskStatus#isStopping stopping}. Its threads are those of {@link #spawn} and the
- * platform threads that they start, with three exceptions: threads that the JDK shares, such as the
- * common pool; workers that have nothing to do; and named daemon threads, as libraries start them,
- * while they run no code of the image. Virtual threads count if their executor is owned.
+ * io.swarm4j.model.TaskStatus#isStopping stopping}. Its threads are those of {@link #spawn} and of
+ * executors that it owns. If its service is fenced, so are the platform threads that they start,
+ * with three exceptions: threads that the JDK shares, such as the common pool; workers that have
+ * nothing to do; and named daemon threads, as libraries start them, while they run no code of the
+ * image. Virtual threads count if their executor is owned.
  */
 public interface JvmTask {
 

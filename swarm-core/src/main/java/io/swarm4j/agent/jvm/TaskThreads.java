@@ -49,8 +49,9 @@ final class TaskThreads {
    *
    * @param working they do the task's work, or will: the task has not ended
    * @param idle they neither work for the task nor serve the JVM as a whole
+   * @param claimed those of {@code working} that were not spawned
    */
-  record Census(List<Thread> working, List<Thread> idle) {}
+  record Census(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
 
   /** Starts a thread. */
   synchronized Thread spawn(Runnable work) {
@@ -90,14 +91,16 @@ final class TaskThreads {
       others = others();
     }
     List<Thread> idle = new ArrayList<>();
+    List<Thread> claimed = new ArrayList<>();
     for (Thread thread : others) {
       if (ownership.worksForTheTask(thread)) {
-        working.add(thread);
+        claimed.add(thread);
       } else if (thread.isAlive()) {
         idle.add(thread);
       }
     }
-    return new Census(working, idle);
+    working.addAll(claimed);
+    return new Census(working, idle, claimed);
   }
 
   /** The threads of the group that were not spawned, without those of the JDK's shared services. */

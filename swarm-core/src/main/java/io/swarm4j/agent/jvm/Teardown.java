@@ -2,8 +2,8 @@ package io.swarm4j.agent.jvm;
 
 import io.swarm4j.agent.jvm.TaskThreads.Census;
 import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -99,7 +99,7 @@ final class Teardown {
    * @param lingering hears which threads keep the task from ending, when that takes long
    */
   void run(Consumer<String> lingering) throws InterruptedException {
-    Instant begin = time.now();
+    MonotonicTime begin = MonotonicTime.now(time);
     threads.cpuNanos(); // notes the time of threads that are about to end
     if (belongings.seal()) {
       Thread closing = clean(belongings::closeAll);
@@ -107,7 +107,7 @@ final class Teardown {
     }
     Set<Thread> interrupted = new HashSet<>();
     List<Thread> told = null;
-    Instant calmSince = null;
+    MonotonicTime calmSince = null;
     for (long pause = 2; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
       List<ExecutorService> executors = belongings.busyExecutors();
       Census census = threads.census();
@@ -118,10 +118,10 @@ final class Teardown {
       boolean late = hasPassed(begin, PATIENCE);
       boolean calm =
           executors.isEmpty() && working.stream().allMatch(ThreadOwnership::waitsForWork);
-      calmSince = !calm ? null : calmSince == null ? time.now() : calmSince;
+      calmSince = !calm ? null : calmSince == null ? MonotonicTime.now(time) : calmSince;
       boolean settled = hasPassed(calmSince, SETTLING);
       if ((settled || late) && runHooks()) {
-        begin = time.now();
+        begin = MonotonicTime.now(time);
         calmSince = null;
         pause = 1;
         continue;
@@ -133,6 +133,13 @@ final class Teardown {
         lingering.accept(describe(working, executors));
       }
       for (Thread thread : working) {
+        if (!interrupted.contains(thread) && census.claimed().contains(thread)) {
+          LOG.warn(
+              "task={} is fenced, so its end interrupts the thread \"{}\" that it has started; start"
+                  + " a shared thread outside of the task, and the task's own with JvmTask.spawn",
+              task,
+              thread.getName());
+        }
         if (cleans(thread) ? killed && late : interrupted.add(thread) || late) {
           thread.interrupt();
         }
@@ -141,8 +148,8 @@ final class Teardown {
     }
   }
 
-  private boolean hasPassed(@Nullable Instant since, Duration span) {
-    return since != null && Duration.between(since, time.now()).abs().compareTo(span) >= 0;
+  private boolean hasPassed(@Nullable MonotonicTime since, Duration span) {
+    return since != null && since.until(MonotonicTime.now(time)).compareTo(span) >= 0;
   }
 
   private boolean runHooks() {
@@ -169,7 +176,8 @@ final class Teardown {
         idle.stream().filter(thread -> !thread.isDaemon()).map(Thread::getName).toList();
     if (!names.isEmpty()) {
       LOG.warn(
-          "task={} has ended and leaves the idle threads {}; pass their executor to JvmTask.own",
+          "task={} has ended and leaves the threads {}; to end them with it, use JvmTask.spawn,"
+              + " or pass their executor to JvmTask.own",
           task,
           names);
     }

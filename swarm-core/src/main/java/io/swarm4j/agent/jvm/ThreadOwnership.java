@@ -11,9 +11,10 @@ import java.util.stream.Collectors;
 /**
  * Decides whether a thread that a task has started works for that task.
  *
- * <p>Libraries and the JDK start shared threads on first use, from whichever thread calls them.
- * These are daemons with a name, and must outlive the task. So a named daemon belongs to the task
- * only while it runs the task's code; any other thread unless it is a worker with nothing to do.
+ * <p>Applications, libraries and the JDK start shared threads on first use, from whichever thread
+ * calls them. These must outlive the task, so as a rule no such thread is the task's. A fence is
+ * worth more than that: a named daemon belongs to a fenced task while it runs the task's code, and
+ * any other thread unless it is a worker with nothing to do.
  */
 final class ThreadOwnership {
   /** Threads of the JDK that run callbacks of all parts of the program. */
@@ -32,12 +33,14 @@ final class ThreadOwnership {
   private static final String TIMER = "java.util.TimerThread";
 
   private final Set<String> domains;
+  private final boolean fenced;
 
   /**
    * For a task whose code is the classes that share the first two parts of their package, such as
    * {@code com.acme}, with one of {@code entryPoints}.
    */
-  ThreadOwnership(Collection<?> entryPoints) {
+  ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
+    this.fenced = fenced;
     domains =
         entryPoints.stream()
             .map(code -> domain(CodeAdapter.originOf(code).getName()))
@@ -57,6 +60,9 @@ final class ThreadOwnership {
 
   /** Whether a thread does work of the task now, or waits for the time to do some. */
   boolean worksForTheTask(Thread thread) {
+    if (!fenced) {
+      return false;
+    }
     StackTraceElement[] stack = thread.getStackTrace();
     if (thread.isDaemon() && !UNNAMED.matcher(thread.getName()).matches()) {
       return Arrays.stream(stack).anyMatch(frame -> domains.contains(domain(frame.getClassName())));

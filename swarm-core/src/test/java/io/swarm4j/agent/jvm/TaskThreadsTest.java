@@ -45,6 +45,7 @@ class TaskThreadsTest {
   private final CompletableFuture<Thread> worker = new CompletableFuture<>();
   private final Semaphore release = new Semaphore(0);
   private JvmRuntime runtime;
+  private boolean fenced = true;
 
   private enum End {
     STOP,
@@ -72,7 +73,8 @@ class TaskThreadsTest {
 
   private Container start(JvmImage code) throws Exception {
     runtime = JvmRuntime.create(time, JvmImages.builder().image("app", code).build());
-    Container container = runtime.create(TestTask.of(ContainerSpec.of("app")).context());
+    TestTask task = TestTask.of(ContainerSpec.of("app"));
+    Container container = runtime.create((fenced ? task.fenced() : task).context());
     container.onLinger(lingers::complete);
     await(container.start());
     return container;
@@ -126,7 +128,11 @@ class TaskThreadsTest {
     switch (start) {
       case SPAWN -> task.spawn(this::waitForInterrupt);
       case THREAD -> new Thread(this::waitForInterrupt).start();
-      case NAMED_DAEMON -> new Thread(this::waitForInterrupt, "poller").start();
+      case NAMED_DAEMON -> {
+        Thread daemon = new Thread(this::waitForInterrupt, "poller");
+        daemon.setDaemon(true);
+        daemon.start();
+      }
       case THREAD_OF_A_THREAD ->
           new Thread(() -> new Thread(this::waitForInterrupt).start()).start();
       case OWNED_EXECUTOR -> poll(task.own(Executors.newScheduledThreadPool(2)));
@@ -163,10 +169,40 @@ class TaskThreadsTest {
 
   @ParameterizedTest
   @MethodSource("ways")
-  void itsThreadsEndWithATask(Start start, End end) throws Exception {
+  void itsThreadsEndWithAFencedTask(Start start, End end) throws Exception {
     await(run(task -> startWorker(task, start), end).exit());
 
     assertThat(await(worker).isAlive()).isFalse();
+  }
+
+  @ParameterizedTest
+  @MethodSource("ways")
+  void withoutAFenceOnlyWhatATaskSpawnsOwnsOrHooksEndsWithIt(Start start, End end)
+      throws Exception {
+    fenced = false;
+
+    await(run(task -> startWorker(task, start), end).exit());
+
+    Thread thread = await(worker);
+    if (List.of(Start.THREAD, Start.NAMED_DAEMON, Start.THREAD_OF_A_THREAD).contains(start)) {
+      assertThat(thread.isAlive() && !thread.isInterrupted()).isTrue();
+    } else {
+      thread.join(); // a hook has only told it to end
+    }
+  }
+
+  @Test
+  void aFencedTaskLeavesAThreadOfAnotherGroupAlone() throws Exception {
+    ThreadGroup application = Thread.currentThread().getThreadGroup();
+    JvmImage code =
+        task -> {
+          new Thread(application, this::waitForInterrupt, "mailer").start();
+          worker.get();
+        };
+
+    await(run(code, End.KILL).exit());
+
+    assertThat(await(worker).isAlive() && !await(worker).isInterrupted()).isTrue();
   }
 
   @ParameterizedTest
