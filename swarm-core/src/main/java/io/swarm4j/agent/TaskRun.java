@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.Redactor;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,8 +113,8 @@ final class TaskRun {
     assignment = latest;
     status = latest.task().status();
     if (latest.task().isDesiredAlive()) {
-      String detail = "the node was restarted, and what ran is gone";
-      become(TaskState.SHUTDOWN, "shutdown", detail, new Reason.NodeLost(agent.node(), detail));
+      String detail = TaskEnds.NODE_RESTARTED;
+      become(TaskState.FAILED, "started", detail, new Reason.NodeLost(agent.node(), detail));
     } else {
       become(TaskState.SHUTDOWN, "shutdown", status.err(), cause(latest));
     }

@@ -11,6 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ImageNodes;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -193,9 +194,7 @@ final class JobServices {
 
   /** Whether a task that is bound to its node was told to end rather than failed. */
   private static boolean leftItsNode(Task last) {
-    return last.slot() instanceof SlotKey.OnNode
-        && last.state() != TaskState.FAILED
-        && last.state() != TaskState.REJECTED;
+    return last.slot() instanceof SlotKey.OnNode && !TaskEnds.isOwnFailure(last);
   }
 
   /** Returns whether all is done, rather than cut short because the transaction is full. */

@@ -12,6 +12,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -213,7 +214,7 @@ public final class RestartSupervisor implements Reconciler {
     if (old.specVersion() == service.specVersion()) {
       history.restarted(policy, old, now);
     }
-    Instant due = endedWithItsNode(old) ? now : now.plus(delay(tx, policy, history, old));
+    Instant due = TaskEnds.isWithItsNode(old) ? now : now.plus(delay(tx, policy, history, old));
     if (earlier != null && earlier.due().isAfter(due)) {
       due = earlier.due();
     }
@@ -339,11 +340,6 @@ public final class RestartSupervisor implements Reconciler {
     return due.isAfter(now)
         ? new Reason.RestartDelay(due)
         : new Reason.AwaitingPredecessor(awaited.iterator().next());
-  }
-
-  /** Whether a task is gone since its node was started again; nothing speaks against the next. */
-  private static boolean endedWithItsNode(Task old) {
-    return old.state() == TaskState.SHUTDOWN && old.status().reason() instanceof Reason.NodeLost;
   }
 
   /** A failover time leaves no room for a delay after a task that has not ended by itself. */

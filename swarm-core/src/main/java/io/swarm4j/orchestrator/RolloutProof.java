@@ -7,6 +7,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,7 @@ final class RolloutProof {
     return begun != null
         && task.state().isTerminal()
         && task.meta().updatedAt().isBefore(begun)
-        && (task.state() == TaskState.FAILED
+        && ((task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task))
             || state.tasksIn(task.serviceId(), task.slot()).stream()
                 .anyMatch(other -> other.generation() > task.generation()));
   }

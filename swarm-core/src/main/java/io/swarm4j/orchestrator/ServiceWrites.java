@@ -17,6 +17,7 @@ import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.UpdatePolicy.WhilePaused;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -299,7 +300,7 @@ public final class ServiceWrites {
 
   private static boolean couldNotStart(Task task) {
     return task.state() == TaskState.REJECTED
-        || (task.state() == TaskState.FAILED && task.status().container() == null);
+        || (TaskEnds.isOwnFailure(task) && task.status().container() == null);
   }
 
   /** Goes back because the present spec's roll-out failed; there is no way back from that. */

@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
@@ -72,7 +73,8 @@ final class AttemptsAreCrashes implements Invariant {
   private static boolean endedByItself(Task task) {
     return task.state().isTerminal()
         && task.state() != TaskState.SHUTDOWN
-        && task.state() != TaskState.ORPHANED;
+        && task.state() != TaskState.ORPHANED
+        && !TaskEnds.isWithItsNode(task);
   }
 
   private void look(State state, Slot slot, Consumer<String> breach) {

@@ -13,10 +13,10 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
@@ -137,7 +137,7 @@ final class ConvergenceStory extends Story {
     List<Task> tasks = view.tasksIn(flaky.id(), new SlotKey.Numbered(1));
     tasks.sort(Comparator.comparingLong(Task::generation).reversed());
     if (tasks.size() > 2
-        && tasks.subList(1, 3).stream().allMatch(task -> task.state() == TaskState.FAILED)
+        && tasks.subList(1, 3).stream().allMatch(TaskEnds::isOwnFailure)
         && NODES.stream().anyMatch(node -> cluster.runtime(node).isRunning(tasks.get(0).id()))) {
       cluster.supervision().missed(CRASHES, "service flaky has converged after two crashes");
     }

@@ -5,6 +5,7 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
@@ -95,7 +96,8 @@ final class HistoryIsLimited implements Invariant {
   /** Crashes under the present spec count against the restart policy, and are kept for that. */
   private static boolean isAttempt(Service service, Task task) {
     return task.specVersion() == service.forSlot(task.slot()).specVersion()
-        && task.state() != TaskState.SHUTDOWN;
+        && task.state() != TaskState.SHUTDOWN
+        && !TaskEnds.isWithItsNode(task);
   }
 
   /** The tasks of a slot, of one run if it is a job, without what that has completed. */

@@ -7,6 +7,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
@@ -79,7 +80,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
         }
         waiting = task;
       }
-      crashed |= task.state() == TaskState.FAILED;
+      crashed |= task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task);
     }
     return crashed ? waiting : null;
   }

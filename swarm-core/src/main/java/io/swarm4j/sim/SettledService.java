@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
@@ -258,9 +259,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   private static boolean endedByItself(Task task) {
-    return task.state() == TaskState.COMPLETE
-        || task.state() == TaskState.FAILED
-        || task.state() == TaskState.REJECTED;
+    return task.state() == TaskState.COMPLETE || TaskEnds.isOwnFailure(task);
   }
 
   /** Whether a task waits for what does not come by itself, and rightly says so. */

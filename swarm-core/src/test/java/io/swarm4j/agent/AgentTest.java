@@ -154,7 +154,8 @@ class AgentTest {
         with(before, TaskState.RUNNING, TaskState.RUNNING),
         with(waiting, TaskState.READY, TaskState.RUNNING));
 
-    assertThat(manager.status(before).state()).isEqualTo(TaskState.SHUTDOWN);
+    assertThat(manager.status(before).state()).isEqualTo(TaskState.FAILED);
+    assertThat(manager.status(before).err()).contains("the node was restarted");
     assertThat(manager.status(before).reason()).isInstanceOf(Reason.NodeLost.class);
     assertThat(manager.state(waiting)).as("was never started").isEqualTo(TaskState.RUNNING);
     assertThat(manager.runtime.created).isEqualTo(1);

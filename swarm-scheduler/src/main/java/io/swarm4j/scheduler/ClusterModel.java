@@ -11,7 +11,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import java.time.Instant;
@@ -456,7 +456,7 @@ final class ClusterModel {
   }
 
   private static boolean isFailure(Task task) {
-    return (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED)
+    return TaskEnds.isOwnFailure(task)
         && task.nodeId() != null
         && !(task.slot() instanceof SlotKey.OnNode);
   }

@@ -10,6 +10,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RestartSupervisor;
@@ -189,9 +190,7 @@ public final class Rebalancer implements Reconciler {
   }
 
   private static @Nullable String failureOf(Change change, Task task, Transaction tx) {
-    boolean failed =
-        change.after() != null
-            && (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED);
+    boolean failed = change.after() != null && TaskEnds.isOwnFailure(task);
     Node node = task.nodeId() == null ? null : tx.node(task.nodeId());
     return failed
         ? tx.nameOf(task)

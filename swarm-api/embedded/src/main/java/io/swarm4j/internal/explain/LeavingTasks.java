@@ -16,6 +16,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.View;
@@ -148,10 +149,7 @@ public final class LeavingTasks {
   private String beforeItsMove(Service service, Task task) {
     Task failed =
         latest(
-            task,
-            other ->
-                (other.state() == TaskState.FAILED || other.state() == TaskState.REJECTED)
-                    && other.generation() > task.generation());
+            task, other -> TaskEnds.isOwnFailure(other) && other.generation() > task.generation());
     if (failed != null) {
       return "its successor failed: "
           + Disclosure.summary(failed.status()).err()

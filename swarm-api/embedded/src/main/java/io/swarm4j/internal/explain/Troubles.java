@@ -10,6 +10,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
 import java.time.Duration;
@@ -84,7 +85,7 @@ public final class Troubles {
     for (Task task : tasks) {
       boolean runs = task.isDesiredAlive() && Tally.runs(view, service, task);
       proven |= runs && !task.meta().updatedAt().plus(steady).isAfter(now);
-      if (task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED) {
+      if (TaskEnds.isOwnFailure(task)) {
         failed = task;
       }
     }
