@@ -1,12 +1,10 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.internal.BalancedConnections;
-import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.ToManager;
-import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.FeatureLevel;
 import io.swarm4j.model.Network;
@@ -14,21 +12,17 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
-import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,65 +43,28 @@ import org.slf4j.LoggerFactory;
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-  private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
-
-  /** When a beat is repeated, unless its answer names another time. */
-  private static final Duration UNANSWERED_BEAT = Duration.ofSeconds(5);
-
   /** How often it is looked whether tasks still run. */
   private static final Duration LOOK = Duration.ofMillis(50);
-
-  /** Beats without an answer after which the connection is given up. */
-  private static final int SILENT_BEATS = 3;
-
-  /** The same for a node with a lease, which has to find the next leader before that expires. */
-  private static final int SILENT_BEATS_WITH_LEASE = 2;
-
-  /**
-   * The same for one that is told of elections. A leader that stays in office is merely slow, and a
-   * new connection would only slow it down more.
-   */
-  private static final int SILENT_BEATS_OF_A_MANAGER = 5;
 
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
-  private final Backoff backoff;
   private final Managers managers;
   private final NameResolver names;
   private final NodeMeter meter;
   private final OwnStreams ownStreams;
-  private final List<Sample> unreportedUsage = new ArrayList<>();
-  private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
-  private final Map<TaskId, TaskStatus> unreported = new LinkedHashMap<>();
-  private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
-  private String address;
-  private Managers.@Nullable Link link;
-  private long connection;
-  private volatile long session = -1;
-  private long latestTerm;
-  private long expectedSequence;
-  private long reportSequence;
-  private int unansweredBeats;
   private final SelfFencing fencing;
   private final NodeLease lease;
-  private Instant asked;
-  private long soughtTerm;
-  private boolean toldOfElections;
-  private boolean closing;
+  private final ManagerConnection connection;
+  private final StatusReporter reporter;
+  private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
+  private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
+  private String address;
   private @Nullable CompletableFuture<Void> allHeard;
-  private ToManager.@Nullable Report unheard;
-  private boolean unheardForABeat;
-  private boolean reportPlanned;
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
-  private Timer retry = Timer.NONE;
-  private Timer heartbeat = Timer.NONE;
   private NodeDescription described = NodeDescription.UNKNOWN;
-  private boolean describedAnew;
-  private boolean recovered;
   private volatile boolean expelled;
-  private boolean closed;
 
   /**
    * Makes an agent; {@link #start()} lets it begin.
@@ -129,12 +86,14 @@ public final class Agent implements AutoCloseable {
     this.loop = loop;
     this.fencing = new SelfFencing(loop);
     this.lease = new NodeLease(loop, this::leaseExpired);
-    this.asked = loop.now();
-    this.backoff = new Backoff(chance);
     this.managers = managers;
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
     this.ownStreams = new OwnStreams(loop, this::container, meter);
+    this.connection =
+        new ManagerConnection(
+            node, runtime, loop, chance, managers, fencing, lease, new SessionListener());
+    this.reporter = new StatusReporter(loop, connection, meter);
   }
 
   /** Tells what this agent knows from now on; before {@link #start}. */
@@ -184,7 +143,7 @@ public final class Agent implements AutoCloseable {
   public void start() {
     CompletionStage<List<Container>> recovery = runtime.recover();
     if (!recovery.toCompletableFuture().isDone()) {
-      loop.execute(this::retryLater);
+      loop.execute(connection::retryLater);
     }
     recovery.whenComplete(
         (containers, failure) ->
@@ -200,8 +159,7 @@ public final class Agent implements AutoCloseable {
                         container ->
                             runs.put(container.task(), TaskRun.adopted(this, loop, container)));
                   }
-                  recovered = true;
-                  connect();
+                  connection.recovered();
                 }));
   }
 
@@ -233,12 +191,12 @@ public final class Agent implements AutoCloseable {
 
   /** Without a lease, an assignment may have been so long on its way that a successor runs. */
   boolean mayStartFenced() {
-    return lease.timing() == null || (!lease.isExpired() && hasSession() && expectedSequence > 0);
+    return lease.timing() == null || (!lease.isExpired() && connection.hasAssignments());
   }
 
   /** Whether it is handing its tasks over, and starts no more. */
   boolean isClosing() {
-    return closing;
+    return connection.isClosing();
   }
 
   private @Nullable Container container(TaskId task) {
@@ -246,179 +204,83 @@ public final class Agent implements AutoCloseable {
     return run == null ? null : run.container();
   }
 
-  private void connect() {
-    if (closed || link != null) {
-      return;
-    }
-    Optional<String> outage = runtime.outage();
-    if (!recovered && outage.isEmpty()) {
-      retryLater();
-      return;
-    }
-    long mine = ++connection;
-    Instant begun = loop.now();
-    try {
-      ToManager first = outage.isPresent() ? new ToManager.Unfit(node, outage.get()) : register();
-      Managers.Link fresh =
-          managers.connect(
-              message ->
-                  loop.execute(
-                      () -> {
-                        if (mine == connection) {
-                          hear(message);
-                        }
-                      }),
-              () -> loop.execute(() -> connectionClosed(mine, begun)));
-      link = fresh;
-      fresh.send(first);
-      heartbeat.cancel();
-      heartbeat =
-          loop.schedule(
-              backoff.limit(lease.timing()),
-              () -> {
-                backoff.timedOut();
-                lost(mine, "no answer to the registration");
-              });
-    } catch (RuntimeException unreachable) {
-      LOG.debug("node {}: no manager in reach", node, unreachable);
-      hangUp();
-      retryLater();
-    }
-  }
-
   /**
    * Tells this agent that a leader has begun its term. Unless it has a session with that one, it
    * registers at once instead of waiting for the former leader, which may be silent. Any thread.
    */
   public void leaderElected(long term) {
-    loop.execute(
-        () -> {
-          toldOfElections = true;
-          if (recovered && !closed && term > Math.max(latestTerm, soughtTerm)) {
-            soughtTerm = term;
-            retry.cancel();
-            backoff.reset();
-            hangUp();
-            connect();
-          }
-        });
+    loop.execute(() -> connection.leaderElected(term));
   }
 
   private NodeDescription description() {
     return runtime.describe().withFeatureLevel(FeatureLevel.LATEST);
   }
 
-  private ToManager register() {
-    described = description();
-    listener.described(described);
-    describedAnew = false;
-    asked = loop.now();
-    List<TaskId> live =
-        runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
-    return new ToManager.Register(
-        node, described, address, new ToManager.Inventory(live), meter.remembered());
-  }
-
-  private void connectionClosed(long which, Instant begun) {
-    if (which == connection && !hasSession()) {
-      backoff.closedAfter(Duration.between(begun, loop.now()));
+  private final class SessionListener implements ManagerConnection.Listener {
+    @Override
+    public ToManager.Register registration() {
+      described = description();
+      listener.described(described);
+      reporter.describe(null);
+      List<TaskId> live =
+          runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
+      return new ToManager.Register(
+          node, described, address, new ToManager.Inventory(live), meter.remembered());
     }
-    lost(which, "connection closed");
-  }
 
-  private void lost(long which, String why) {
-    if (which != connection || closed) {
-      return;
+    @Override
+    public void opened(long session, Managers.Link link) {
+      expelled = false;
+      streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
+      for (TaskRun run : runs.values()) {
+        if (run.isAssigned()) { // of others the manager knows more
+          reporter.add(run.id(), run.status());
+        }
+      }
+      reporter.plan();
     }
-    LOG.debug("node {}: session lost: {}", node, why);
-    hangUp();
-    retryLater();
-  }
 
-  private void reconnect(String why) {
-    backoff.skipSpread();
-    lost(connection, why);
-  }
-
-  private void hangUp() {
-    connection++;
-    if (session >= 0) {
+    @Override
+    public void closed() {
       listener.inReach(false);
-    }
-    session = -1;
-    unheard = null;
-    if (streams != null) {
-      streams.close();
+      reporter.sessionClosed();
+      Objects.requireNonNull(streams).close();
       streams = null;
     }
-    heartbeat.cancel();
-    Managers.Link old = link;
-    link = null;
-    if (old != null) {
-      old.close();
-    }
-  }
 
-  private void retryLater() {
-    retry.cancel();
-    retryAfter(backoff.next(lease.timing()));
-  }
-
-  /** The end of an outage of the runtime cuts the wait short. */
-  private void retryAfter(Duration wait) {
-    if (wait.compareTo(OUTAGE_POLL) <= 0 || runtime.outage().isEmpty()) {
-      retry = loop.schedule(wait, this::connect);
-      return;
-    }
-    retry =
-        loop.schedule(
-            OUTAGE_POLL,
-            () -> retryAfter(runtime.outage().isEmpty() ? Duration.ZERO : wait.minus(OUTAGE_POLL)));
-  }
-
-  private void hear(ToNode message) {
-    if (message instanceof ToNode.Registered registered) {
-      registered(registered);
-    } else if (message instanceof ToNode.Refused refused) {
-      lost(connection, refused.why());
-      if (refused.equals(ToNode.Refused.NO_MEMBER)) {
-        expel();
+    @Override
+    public void heartbeatSent() {
+      reporter.repeat();
+      NodeDescription now = description();
+      if (!now.equals(described)) {
+        described = now;
+        listener.described(now);
+        reporter.describe(now);
       }
-    } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
-      fencing.answered(asked);
-      renewLease(
-          heard.failover(), heard.unconfirmed(), Objects.requireNonNullElse(heard.sent(), asked));
-      unansweredBeats = 0;
-      backoff.spreadOver(heard.spread());
-      if (heard.assignments() > expectedSequence) {
-        lost(connection, missing(heard.assignments()));
-      } else {
-        fencing.asksAfter(heard.next());
-        planBeat(heard.next());
-        fencing.resume();
-      }
-    } else if (message instanceof ToNode.ReportHeard heard
-        && heard.session() == session
-        && heard.sequence() == reportSequence) {
-      unheard = null;
-      planReport();
-      lookWhetherHeard();
-    } else if (message instanceof ToNode.StreamPart part
-        && part.session() == session
-        && streams != null) {
-      streams.hear(part.stream(), part.part());
-    } else if (message instanceof ToNode.Assignments assignments
-        && assignments.session() == session) {
-      assigned(assignments);
+      reporter.addUsageOfWithdrawn();
+      reporter.plan();
     }
-  }
 
-  private void renewLease(
-      @Nullable Duration failover, @Nullable Duration unconfirmed, Instant sent) {
-    boolean had = lease.timing() != null;
-    lease.renew(failover, unconfirmed, sent);
-    if (had && failover == null) {
-      fencing.watch(); // each fence has its own time again
+    @Override
+    public void assigned(ToNode.Assignments assignments) {
+      Agent.this.assigned(assignments);
+    }
+
+    @Override
+    public void reportHeard(long sequence) {
+      if (reporter.heard(sequence)) {
+        lookWhetherHeard();
+      }
+    }
+
+    @Override
+    public void streamPart(ToNode.StreamPart part) {
+      Objects.requireNonNull(streams).hear(part.stream(), part.part());
+    }
+
+    @Override
+    public void expelled() {
+      expel();
     }
   }
 
@@ -435,7 +297,7 @@ public final class Agent implements AutoCloseable {
     List<TaskRun> all = List.copyOf(runs.values());
     runs.clear();
     all.forEach(fencing::removed);
-    unreported.clear();
+    reporter.forgetAll();
     removeAllBut(List.of());
     listener.expelled(
         CompletableFuture.allOf(
@@ -457,97 +319,7 @@ public final class Agent implements AutoCloseable {
     fencing.loseLease(timing.stopGrace());
   }
 
-  private void registered(ToNode.Registered registered) {
-    if (registered.term() < latestTerm) {
-      // A deposed leader may not know yet that others have moved this node's tasks elsewhere.
-      lost(
-          connection,
-          "the manager leads in term "
-              + registered.term()
-              + ", but there was one in "
-              + latestTerm);
-      return;
-    }
-    latestTerm = registered.term();
-    expelled = false;
-    fencing.answered(asked);
-    renewLease(registered.failover(), registered.unconfirmed(), asked);
-    session = registered.session();
-    streams =
-        new TaskStreams(loop, session, this::container, meter, Objects.requireNonNull(link)::send);
-    expectedSequence = 0;
-    backoff.reset();
-    unansweredBeats = 0;
-    fencing.asksAfter(registered.heartbeat());
-    planBeat(registered.heartbeat());
-    if (closing) {
-      beat();
-    }
-    for (TaskRun run : runs.values()) {
-      if (run.isAssigned()) { // of others the manager knows more
-        unreported.put(run.id(), run.status());
-      }
-    }
-    planReport();
-  }
-
-  private void describe() {
-    NodeDescription now = description();
-    if (!now.equals(described)) {
-      described = now;
-      listener.described(now);
-      describedAnew = true;
-      planReport();
-    }
-  }
-
-  private void planBeat(Duration delay) {
-    heartbeat.cancel();
-    heartbeat = loop.schedule(delay, this::beat);
-  }
-
-  private void beat() {
-    Managers.Link open = link;
-    if (open == null || session < 0) {
-      return;
-    }
-    Optional<String> outage = runtime.outage();
-    if (outage.isPresent()) {
-      open.send(new ToManager.Goodbye(session, outage.get()));
-      lost(connection, outage.get());
-      return;
-    }
-    FailoverTiming timing = lease.timing();
-    int withLease = toldOfElections ? SILENT_BEATS_OF_A_MANAGER : SILENT_BEATS_WITH_LEASE;
-    if (++unansweredBeats > (timing == null ? SILENT_BEATS : withLease)) {
-      lost(connection, "the manager no longer answers");
-      return;
-    }
-    if (unansweredBeats == 1) {
-      asked = loop.now();
-    }
-    open.send(new ToManager.Heartbeat(session, timing == null ? null : loop.now(), closing));
-    repeatReport(open);
-    planBeat(timing == null ? UNANSWERED_BEAT : timing.heartbeat());
-    describe();
-    unreportedUsage.addAll(meter.ofWithdrawn());
-    planReport();
-  }
-
-  /** A report that was not heard for a whole beat may be lost; to hear it twice does no harm. */
-  private void repeatReport(Managers.Link open) {
-    if (unheard != null && unheardForABeat) {
-      open.send(unheard);
-    }
-    unheardForABeat = unheard != null;
-  }
-
   private void assigned(ToNode.Assignments message) {
-    if (message.sequence() != expectedSequence) {
-      lost(connection, missing(message.sequence()));
-      return;
-    }
-    expectedSequence++;
     if (message.complete()) {
       removeAllBut(message.updates());
     }
@@ -575,10 +347,6 @@ public final class Agent implements AutoCloseable {
     fencing.watch();
   }
 
-  private String missing(long sequence) {
-    return "assignments " + expectedSequence + " to " + sequence + " are missing";
-  }
-
   private void removeAllBut(List<Assignment> assignments) {
     Set<TaskId> wanted = new HashSet<>();
     assignments.forEach(assignment -> wanted.add(assignment.task().id()));
@@ -591,7 +359,7 @@ public final class Agent implements AutoCloseable {
   private void remove(TaskId id) {
     TaskRun run = runs.remove(id);
     networks.remove(id);
-    unreported.remove(id);
+    reporter.forget(id);
     listener.removed(id);
     if (run != null) {
       fencing.removed(run);
@@ -603,49 +371,15 @@ public final class Agent implements AutoCloseable {
   /** Called by a task's run when it has come further. */
   void changed(TaskRun run) {
     if (runs.containsKey(run.id())) {
-      unreported.put(run.id(), run.status());
+      reporter.add(run.id(), run.status());
       listener.changed(run.id(), run.status());
-      planReport();
+      reporter.plan();
     }
-  }
-
-  private void planReport() {
-    if (!reportPlanned && unheard == null && session >= 0 && hasNews()) {
-      reportPlanned = true;
-      loop.execute(this::report);
-    }
-  }
-
-  private boolean hasNews() {
-    return describedAnew || !unreported.isEmpty() || !unreportedUsage.isEmpty();
-  }
-
-  private void report() {
-    reportPlanned = false;
-    Managers.Link open = link;
-    if (open == null || session < 0 || unheard != null || !hasNews()) {
-      return;
-    }
-    List<TaskReport> reports = new ArrayList<>(unreported.size());
-    unreported.forEach(
-        (id, status) -> {
-          reports.add(new TaskReport(id, status));
-          if (status.state().isTerminal()) {
-            unreportedUsage.addAll(meter.ofEnded(id));
-          }
-        });
-    unreported.clear();
-    NodeDescription news = describedAnew ? described : null;
-    describedAnew = false;
-    unheard = new ToManager.Report(session, ++reportSequence, reports, news, unreportedUsage);
-    unreportedUsage.clear();
-    unheardForABeat = false;
-    open.send(unheard);
   }
 
   /** Whether a manager that leads hears this node. Any thread. */
   public boolean hasSession() {
-    return session >= 0;
+    return connection.hasSession();
   }
 
   /**
@@ -709,15 +443,12 @@ public final class Agent implements AutoCloseable {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.execute(
         () -> {
-          if (lease.timing() != null && !closed) {
+          if (lease.timing() != null && !connection.isClosed()) {
             handOver(limit, done);
             return;
           }
           ShutdownReport report = new ShutdownReport(node, loop, managers, meter, hasSession());
-          if (unheard != null) {
-            unheard.tasks().forEach(task -> report.add(task.task(), task.status()));
-          }
-          unreported.forEach(report::add);
+          reporter.forEachUnheard(report::add);
           leave(true);
           endAll(run -> run.shutDown(limit, report), limit)
               .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
@@ -731,9 +462,7 @@ public final class Agent implements AutoCloseable {
    * short.
    */
   private void handOver(Duration limit, CompletableFuture<Void> done) {
-    closing = true;
-    unansweredBeats = 0;
-    beat();
+    connection.announceClosing();
     CompletableFuture<Void> heard = new CompletableFuture<>();
     var unused =
         heard.thenRun(
@@ -752,7 +481,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private void lookWhetherHeard() {
-    boolean told = hasSession() ? unheard == null && unreported.isEmpty() : runs.isEmpty();
+    boolean told = hasSession() ? reporter.isAllHeard() : runs.isEmpty();
     if (allHeard != null && told) {
       allHeard.complete(null);
     }
@@ -786,15 +515,9 @@ public final class Agent implements AutoCloseable {
   }
 
   private void leave(boolean inGoodOrder) {
-    closed = true;
-    Managers.Link open = link;
-    if (open != null && session >= 0 && inGoodOrder) {
-      open.send(new ToManager.Goodbye(session, ""));
-    }
-    retry.cancel();
     fencing.close();
     lease.close();
-    hangUp();
+    connection.close(inGoodOrder);
   }
 
   /** The node has another address, which it tells in a new session. Any thread. */
@@ -802,8 +525,8 @@ public final class Agent implements AutoCloseable {
     loop.execute(
         () -> {
           address = newAddress;
-          if (link != null) {
-            reconnect("the node has another address");
+          if (connection.isConnected()) {
+            connection.reconnect("the node has another address");
           }
         });
   }
@@ -813,6 +536,6 @@ public final class Agent implements AutoCloseable {
    * one. Any thread.
    */
   public void disconnect() {
-    loop.execute(() -> reconnect("disconnected on request"));
+    loop.execute(() -> connection.reconnect("disconnected on request"));
   }
 }
