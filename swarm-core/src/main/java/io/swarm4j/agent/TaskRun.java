@@ -50,18 +50,14 @@ final class TaskRun {
   private final Agent agent;
   private final Loop loop;
   private final TaskId id;
+  private final TaskFiles files;
+  private final Readiness readiness;
   private final CompletableFuture<Void> lingered = new CompletableFuture<>();
   private final CompletableFuture<Void> over = new CompletableFuture<>();
   private @Nullable Assignment assignment;
   private @Nullable Container container;
-  private @Nullable HealthChecks health;
-  private @Nullable PortWatch ports;
-  private boolean passedChecks;
   private TaskState desired = TaskState.READY;
   private TaskStatus status;
-  private List<TaskFile> given = List.of();
-  private Map<String, String> variables = Map.of();
-  private boolean refreshing;
   private boolean stopping;
   private boolean gone;
   private boolean givenUp;
@@ -71,6 +67,8 @@ final class TaskRun {
     this.agent = agent;
     this.loop = loop;
     this.id = id;
+ this.files = new TaskFiles(agent, loop, this);
+ this.readiness = new Readiness(loop, this);
     this.status = TaskStatus.of(TaskState.ASSIGNED, loop.now(), "");
   }
 
@@ -98,6 +96,32 @@ final class TaskRun {
   /** Whether nothing runs, or will run, for it any more. */
   boolean isOver() {
     return status.state().isTerminal();
+  }
+
+  /** Whether nothing is reported of it any more. */
+  boolean isAbandoned() {
+    return gone;
+  }
+
+  /** Whether it is neither over nor abandoned. */
+  boolean isLive() {
+    return !gone && !isOver();
+  }
+
+  /** Whether its container was told to stop. */
+  boolean isStopping() {
+    return stopping;
+  }
+
+  /** What a manager has asked last; only if it {@linkplain #isAssigned has}. */
+  Assignment assignment() {
+    return Objects.requireNonNull(assignment);
+  }
+
+  /** Changes its status within its state. */
+  void report(TaskStatus changed) {
+    status = changed;
+    agent.changed(this);
   }
 
   /** Whether a manager of this session or an earlier one has asked for it. */
@@ -136,7 +160,7 @@ final class TaskRun {
         accept(latest);
       } else {
         advance();
-        refreshFiles();
+        files.refresh();
       }
     } catch (RuntimeException fault) {
       fail(fault); // one task's fault is not to harm the others of its message
@@ -167,14 +191,14 @@ final class TaskRun {
     if (!stopping && !status.state().isTerminal()) {
       status = status.withContainer(running);
       watch(Objects.requireNonNull(container));
-      refreshFiles();
+      files.refresh();
     }
   }
 
   private void watch(Container running) {
-    watchHealth(running);
-    followAddress(running);
-    followPorts(running);
+    readiness.watch(running);
+    readiness.followAddress(running);
+    readiness.followPorts(running);
   }
 
   /** What is known of a running task, without that its node is unreachable. */
@@ -194,16 +218,13 @@ final class TaskRun {
       endWithNode(ShutdownReport.WHY);
       return;
     }
-    given = latest.files();
-    TaskContext context = new TaskTemplates(agent, latest).context();
-    variables = context.env();
-    Container made = agent.runtime().create(context);
+    Container made = agent.runtime().create(files.context(latest));
     container = made;
     become(TaskState.ACCEPTED, "accepted");
     become(TaskState.PREPARING, "preparing");
     made.onProgress(reason -> loop.execute(() -> progress(reason)));
     made.onLinger(why -> loop.execute(() -> lingers(why)));
-    followAddress(made);
+    readiness.followAddress(made);
     then(made.prepare(), done -> prepared());
   }
 
@@ -211,59 +232,19 @@ final class TaskRun {
     if (!gone && status.state() == TaskState.PREPARING) {
       status = status.because(reason, "");
       agent.changed(this);
-    } else if (reason instanceof Reason.AwaitingHealth why && awaitsPort()) {
-      status = redacted(status.because(status.reason(), why.detail()));
+    } else if (reason instanceof Reason.AwaitingHealth why && readiness.awaitsPort()) {
+      status = files.redacted(status.because(status.reason(), why.detail()));
       agent.changed(this);
     }
-  }
-
-  private boolean awaitsPort() {
-    return !gone
-        && !stopping
-        && ports != null
-        && ports.awaited() != null
-        && status.reason() instanceof Reason.AwaitingHealth;
   }
 
   private void lingers(String why) {
     lingered.complete(null);
     if (!gone && !status.state().isTerminal()) {
-      endHealth();
+      readiness.close();
       status = status.stopping(loop.now(), why);
       agent.changed(this);
     }
-  }
-
-  private void followAddress(Container present) {
-    present.onAddress(address -> loop.execute(() -> reachedAt(address)));
-    present.onStandstill(code -> loop.execute(() -> amend(running -> running.withExitCode(code))));
-  }
-
-  private void reachedAt(Ip address) {
-    Assignment latest = assignment;
-    if (latest != null) {
-      boolean attached =
-          latest.task().attachments().stream().anyMatch(each -> each.address().equals(address));
-      amend(running -> running.withAddress(attached ? null : address));
-    }
-  }
-
-  /** Tells news of the container of a task that has not ended. */
-  private void amend(UnaryOperator<ContainerStatus> change) {
-    ContainerStatus running = status.container();
-    if (running == null || gone || status.state().isTerminal()) {
-      return;
-    }
-    ContainerStatus now = change.apply(running);
-    if (!now.equals(running)) {
-      status = status.withContainer(now);
-      agent.changed(this);
-    }
-  }
-
-  /** Code may open a port that nothing declares, after it counts as running. */
-  private void followPorts(Container present) {
-    present.onPort(port -> loop.execute(() -> amend(running -> running.withExposedPort(port))));
   }
 
   private void prepared() {
@@ -295,133 +276,21 @@ final class TaskRun {
 
   private void started(ContainerStatus started) {
     Container present = Objects.requireNonNull(container);
-    status = status.withContainer(started.withPayloads(TaskFile.versions(given)));
+    status = status.withContainer(started.withPayloads(files.givenVersions()));
     watchExit(present);
     if (!stopping && !status.isStopping() && !status.state().isTerminal()) {
-      followPorts(present);
-      watchHealth(present);
-      refreshFiles();
+      readiness.followPorts(present);
+      readiness.watch(present);
+      files.refresh();
     }
   }
 
-  /** Gives a running task the new versions of secrets and configs that it shall have. */
-  private void refreshFiles() {
-    ContainerStatus running = status.container();
-    Assignment latest = assignment;
-    if (running == null
-        || latest == null
-        || refreshing
-        || stopping
-        || status.state().isTerminal()) {
-      return;
-    }
-    List<TaskFile> news = FileVersions.outdated(latest.files(), running.payloads());
-    if (news.isEmpty()) {
-      return;
-    }
-    refreshing = true;
-    List<TaskFile> filledIn;
-    try {
-      filledIn = new TaskTemplates(agent, latest).files(news);
-    } catch (InvalidSpecException refused) {
-      refreshed(news, refused);
-      return;
-    }
-    FileVersions.replace(Objects.requireNonNull(container), filledIn)
-        .whenComplete((done, failure) -> loop.execute(() -> refreshed(news, failure)));
-  }
-
-  private void refreshed(List<TaskFile> news, @Nullable Throwable failure) {
-    refreshing = false;
-    ContainerStatus running = status.container();
-    if (failure != null) {
-      LOG.warn("task {} keeps its old files: {}", id, failure.getMessage());
-    } else if (running != null && !gone) {
-      status =
-          status.withContainer(running.withPayloads(FileVersions.after(running.payloads(), news)));
-      agent.changed(this);
-      refreshFiles();
-    }
-  }
-
-  /** Starts the health checks of a task, which runs once it has passed them. */
-  private void watchHealth(Container present) {
-    ports =
-        new PortWatch(loop, present, Objects.requireNonNull(assignment).service(), this::running);
-    boolean passed = status.state() == TaskState.RUNNING;
-    TaskHealth known =
-        passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
-    HealthChecks checks =
-        HealthChecks.of(
-            loop,
-            present,
-            Objects.requireNonNull(assignment).service().task().container(),
-            known,
-            new HealthListener());
-    if (checks == null) {
-      passedChecks = true;
-      running();
-      return;
-    }
-    health = checks;
-    passedChecks = passed;
-    status = status.withHealth(checks.health());
-    if (!passed) {
-      status = status.because(new Reason.AwaitingHealth("no successful probe yet"), "");
-    }
-    agent.changed(this);
-    checks.start();
-  }
-
-  private final class HealthListener implements HealthChecks.Listener {
-    @Override
-    public void changed(TaskHealth now) {
-      if (!gone && !status.state().isTerminal()) {
-        status = status.withHealth(now);
-        agent.changed(TaskRun.this);
-      }
-    }
-
-    @Override
-    public void passed() {
-      passedChecks = true;
-      running();
-    }
-
-    @Override
-    public void failed(Reason.Unhealthy reason) {
-      unhealthy(reason);
-    }
-  }
-
-  /**
-   * A task runs once it has passed its checks, and says so if a declared port is still closed. One
-   * that starts beside its predecessor needs no traffic before it listens, and stays starting.
-   */
-  private void running() {
-    if (!passedChecks || stopping || gone) {
-      return;
-    }
-    Integer port = ports == null ? null : ports.awaited();
-    Reason closed =
-        port == null ? null : new Reason.AwaitingHealth("it does not listen on port " + port);
-    Takeover takeover = Objects.requireNonNull(assignment).task().takeover();
-    boolean held = closed != null && takeover != null && takeover.startsFirst();
-    if (status.state() == TaskState.STARTING && !held) {
-      become(TaskState.RUNNING, "started", "", closed);
-    } else if (closed != null || status.reason() instanceof Reason.AwaitingHealth) {
-      boolean awaited = status.reason() instanceof Reason.AwaitingHealth;
-      status = status.because(closed, awaited ? "" : status.err());
-      agent.changed(this);
-    }
-  }
-
-  private void unhealthy(Reason.Unhealthy reason) {
+  void unhealthy(Reason.Unhealthy reason) {
     if (status.state().isTerminal() || stopping) {
       return;
     }
     Container present = Objects.requireNonNull(container);
-    endHealth();
+    readiness.close();
     stopping = true;
     stopped(
         present.stop(grace()),
@@ -493,7 +362,7 @@ final class TaskRun {
     stopping = true;
     CompletionStage<Void> stop = container.stop(shorter(grace(), limit));
     if (first) {
-      endHealth();
+      readiness.close();
       stopped(stop, () -> endWithNode(why));
     }
   }
@@ -513,7 +382,7 @@ final class TaskRun {
   /** Ends it, because the node has heard of no manager for {@code limit}. */
   void isolate(Duration limit) {
     String text = "the node heard of no manager for " + limit;
-    endHealth();
+    readiness.close();
     stopping = true;
     stopped(
         Objects.requireNonNull(container).stop(grace()),
@@ -528,7 +397,7 @@ final class TaskRun {
     if (status.state().isTerminal() || stopping) {
       return; // the stop that caused it reports the end
     }
-    endHealth();
+    readiness.close();
     withExitCode(exit.code());
     if (stoppedByWatchdog) {
       endWithNode(LEASE_EXPIRED);
@@ -556,9 +425,9 @@ final class TaskRun {
       return;
     }
     stopping = true;
-    endHealth();
+    readiness.close();
     Container present = Objects.requireNonNull(container);
-    Assignment last = Objects.requireNonNull(assignment);
+    Assignment last = assignment();
     stopped(
         present.stop(grace()),
         () -> {
@@ -625,10 +494,10 @@ final class TaskRun {
     become(state, message, "", Reason.InProgress.of(state));
   }
 
-  private void become(TaskState state, String message, String err, @Nullable Reason reason) {
+  void become(TaskState state, String message, String err, @Nullable Reason reason) {
     if (!gone && state.isAfter(status.state())) {
       status =
-          redacted(
+          files.redacted(
               unlessAnswered(
                   new TaskStatus(
                       state,
@@ -661,24 +530,6 @@ final class TaskRun {
         TaskState.COMPLETE, next.at(), "finished", "", exit.reason(), answered, next.health());
   }
 
-  /** Runtimes and tasks quote what they were given, which must not leave this node. */
-  private TaskStatus redacted(TaskStatus reported) {
-    Assignment latest = assignment;
-    if (latest == null || !Disclosure.hasRuntimeText(reported)) {
-      return reported; // without a spec it is redacted when it is shown
-    }
-    Redactor redactor = Redactor.ofTaskErrors(latest.service());
-    for (List<TaskFile> files : List.of(given, latest.files())) {
-      for (TaskFile file : files) {
-        String kind = file.kind() == TaskFile.Kind.SECRET ? "secret " : "config ";
-        redactor.hide(kind + file.target().name(), file.content());
-      }
-    }
-    Map<String, String> filledIn = new TreeMap<>(variables);
-    filledIn.keySet().retainAll(latest.service().task().container().env().keySet());
-    return redactor.hideVariables(filledIn).redact(reported);
-  }
-
   /** Continues on the loop with what a stage brings; at once if it is there already. */
   private <T> void then(CompletionStage<T> stage, Consumer<? super T> next) {
     stage.whenComplete(
@@ -700,16 +551,6 @@ final class TaskRun {
             loop.execute(step);
           }
         });
-  }
-
-  private void endHealth() {
-    if (ports != null) {
-      ports.close();
-    }
-    if (health != null) {
-      health.close();
-      health = null;
-    }
   }
 
   /** Removes the container with all its traces; nothing is reported any more. */
@@ -802,6 +643,6 @@ final class TaskRun {
   void abandon() {
     gone = true;
     over.complete(null);
-    endHealth();
+    readiness.close();
   }
 }

@@ -1,0 +1,104 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Redactor;
+import io.swarm4j.time.Loop;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The secrets and configs of one task: gives it new versions, and keeps their content out of its
+ * status. For use on the agent's loop only.
+ */
+final class TaskFiles {
+  private static final Logger LOG = LoggerFactory.getLogger(TaskRun.class);
+
+  private final Agent agent;
+  private final Loop loop;
+  private final TaskRun run;
+  private List<TaskFile> given = List.of();
+  private Map<String, String> variables = Map.of();
+  private boolean refreshing;
+
+  TaskFiles(Agent agent, Loop loop, TaskRun run) {
+    this.agent = agent;
+    this.loop = loop;
+    this.run = run;
+  }
+
+  /** What the runtime is told of a new task, with its files and variables filled in. */
+  TaskContext context(Assignment first) {
+    given = first.files();
+    TaskContext context = new TaskTemplates(agent, first).context();
+    variables = context.env();
+    return context;
+  }
+
+  /** The versions with which the task has started. */
+  List<PayloadVersion> givenVersions() {
+    return TaskFile.versions(given);
+  }
+
+  /** Gives a running task the new versions of secrets and configs that it shall have. */
+  void refresh() {
+    ContainerStatus running = run.status().container();
+    if (running == null || !run.isAssigned() || refreshing || run.isStopping() || run.isOver()) {
+      return;
+    }
+    Assignment latest = run.assignment();
+    List<TaskFile> news = FileVersions.outdated(latest.files(), running.payloads());
+    if (news.isEmpty()) {
+      return;
+    }
+    refreshing = true;
+    List<TaskFile> filledIn;
+    try {
+      filledIn = new TaskTemplates(agent, latest).files(news);
+    } catch (InvalidSpecException refused) {
+      refreshed(news, refused);
+      return;
+    }
+    FileVersions.replace(Objects.requireNonNull(run.container()), filledIn)
+        .whenComplete((done, failure) -> loop.execute(() -> refreshed(news, failure)));
+  }
+
+  private void refreshed(List<TaskFile> news, @Nullable Throwable failure) {
+    refreshing = false;
+    ContainerStatus running = run.status().container();
+    if (failure != null) {
+      LOG.warn("task {} keeps its old files: {}", run.id(), failure.getMessage());
+    } else if (running != null && !run.isAbandoned()) {
+      run.report(run.status().withContainer(running.withPayloads(FileVersions.after(running.payloads(), news))));
+      refresh();
+    }
+  }
+
+  /** Runtimes and tasks quote what they were given, which must not leave this node. */
+  TaskStatus redacted(TaskStatus reported) {
+    if (!run.isAssigned() || !Disclosure.hasRuntimeText(reported)) {
+      return reported; // without a spec it is redacted when it is shown
+    }
+    Assignment latest = run.assignment();
+    Redactor redactor = Redactor.ofTaskErrors(latest.service());
+    for (List<TaskFile> files : List.of(given, latest.files())) {
+      for (TaskFile file : files) {
+        String kind = file.kind() == TaskFile.Kind.SECRET ? "secret " : "config ";
+        redactor.hide(kind + file.target().name(), file.content());
+      }
+    }
+    Map<String, String> filledIn = new TreeMap<>(variables);
+    filledIn.keySet().retainAll(latest.service().task().container().env().keySet());
+    return redactor.hideVariables(filledIn).redact(reported);
+  }
+}
