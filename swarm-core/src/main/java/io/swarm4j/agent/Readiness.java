@@ -37,7 +37,8 @@ final class Readiness implements HealthChecks.Listener {
   private void reachedAt(Ip address) {
     if (run.isAssigned()) {
       boolean attached =
-          run.assignment().task().attachments().stream().anyMatch(each -> each.address().equals(address));
+          run.assignment().task().attachments().stream()
+              .anyMatch(each -> each.address().equals(address));
       amend(running -> running.withAddress(attached ? null : address));
     }
   }
@@ -59,14 +60,14 @@ final class Readiness implements HealthChecks.Listener {
     present.onPort(port -> loop.execute(() -> amend(running -> running.withExposedPort(port))));
   }
 
-
   /** Starts the health checks of a task, which runs once it has passed them. */
   void watch(Container container) {
     ServiceSpec service = run.assignment().service();
     ports = new PortWatch(loop, container, service, this::update);
     TaskStatus status = run.status();
     boolean passed = status.state() == TaskState.RUNNING;
-    TaskHealth known = passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
+    TaskHealth known =
+        passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
     HealthChecks checks = HealthChecks.of(loop, container, service.task().container(), known, this);
     if (checks == null) {
       passed();
@@ -75,7 +76,8 @@ final class Readiness implements HealthChecks.Listener {
     health = checks;
     passedChecks = passed;
     status = status.withHealth(checks.health());
-    run.report(passed ? status : status.because(new Reason.AwaitingHealth("no successful probe yet"), ""));
+    run.report(
+        passed ? status : status.because(new Reason.AwaitingHealth("no successful probe yet"), ""));
     checks.start();
   }
 
@@ -106,7 +108,8 @@ final class Readiness implements HealthChecks.Listener {
       return;
     }
     Integer port = ports == null ? null : ports.awaited();
-    Reason closed = port == null ? null : new Reason.AwaitingHealth("it does not listen on port " + port);
+    Reason closed =
+        port == null ? null : new Reason.AwaitingHealth("it does not listen on port " + port);
     Takeover takeover = run.assignment().task().takeover();
     boolean held = closed != null && takeover != null && takeover.startsFirst();
     TaskStatus status = run.status();
@@ -120,7 +123,10 @@ final class Readiness implements HealthChecks.Listener {
 
   /** Whether the task's status says that a port is still closed. */
   boolean awaitsPort() {
-    return !run.isAbandoned() && !run.isStopping() && ports != null && ports.awaited() != null
+    return !run.isAbandoned()
+        && !run.isStopping()
+        && ports != null
+        && ports.awaited() != null
         && run.status().reason() instanceof Reason.AwaitingHealth;
   }
 

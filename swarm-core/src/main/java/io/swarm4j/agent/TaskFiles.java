@@ -79,7 +79,9 @@ final class TaskFiles {
     if (failure != null) {
       LOG.warn("task {} keeps its old files: {}", run.id(), failure.getMessage());
     } else if (running != null && !run.isAbandoned()) {
-      run.report(run.status().withContainer(running.withPayloads(FileVersions.after(running.payloads(), news))));
+      run.report(
+          run.status()
+              .withContainer(running.withPayloads(FileVersions.after(running.payloads(), news))));
       refresh();
     }
   }

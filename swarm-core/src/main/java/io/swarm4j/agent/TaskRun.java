@@ -1,36 +1,25 @@
 package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
-import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.GuestServices;
-import io.swarm4j.model.InvalidSpecException;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
-import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
-import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.FailoverTiming;
-import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,8 +56,8 @@ final class TaskRun {
     this.agent = agent;
     this.loop = loop;
     this.id = id;
- this.files = new TaskFiles(agent, loop, this);
- this.readiness = new Readiness(loop, this);
+    this.files = new TaskFiles(agent, loop, this);
+    this.readiness = new Readiness(loop, this);
     this.status = TaskStatus.of(TaskState.ASSIGNED, loop.now(), "");
   }
 

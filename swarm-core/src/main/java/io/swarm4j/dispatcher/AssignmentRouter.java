@@ -1,0 +1,171 @@
+package io.swarm4j.dispatcher;
+
+import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.Store;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells each node what the committed state wants of its tasks. A stop goes out when the {@link
+ * EndpointGate} lets it. For use on the manager's loop only.
+ */
+final class AssignmentRouter {
+  private final Store store;
+  private final Loop loop;
+  private final EndpointGate gate;
+  private final Sessions sessions;
+  private final TaskConnections connections;
+  private final Consumer<NodeId> removed;
+  private final Set<TaskId> withdrawing = new LinkedHashSet<>();
+
+  /** Tells {@code removed} of each node whose removal is committed. */
+  AssignmentRouter(
+      Store store,
+      Loop loop,
+      EndpointGate gate,
+      Sessions sessions,
+      TaskConnections connections,
+      Consumer<NodeId> removed) {
+    this.store = store;
+    this.loop = loop;
+    this.gate = gate;
+    this.sessions = sessions;
+    this.connections = connections;
+    this.removed = removed;
+  }
+
+  /** Sends a new session all tasks of its node. */
+  void sendAll(Session session) {
+    View view = store.view();
+    List<Assignment> all = new ArrayList<>();
+    for (Task task : view.tasksOn(session.node)) {
+      if (!task.state().isBefore(TaskState.ASSIGNED)) {
+        boolean held = isStopping(task) && mustHold(task, view.revision());
+        all.add(AssignmentSource.of(view, held ? task.withDesiredState(TaskState.RUNNING) : task));
+      }
+    }
+    session.sendAll(all);
+  }
+
+  void committed(Commit commit) {
+    if (sessions.size() == 0) {
+      return;
+    }
+    Set<Session> touched = new LinkedHashSet<>();
+    for (Change change : commit.changes()) {
+      if (change.latest() instanceof Task task && task.nodeId() != null) {
+        Session session = sessions.of(task.nodeId());
+        if (session != null) {
+          route(session, (Task) change.before(), (Task) change.after(), commit, touched);
+        }
+      } else if (change.before() instanceof Node node && change.after() == null) {
+        removed.accept(node.id());
+      } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
+        refresh(commit.after(), change.latest().scope(), news.which(), touched);
+      }
+    }
+    touched.forEach(Session::flush);
+  }
+
+  private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
+    for (Task task : AssignmentSource.refreshedBy(view.in(scope), news)) {
+      Session session = sessions.of(task.nodeId());
+      if (session != null) {
+        session.update(AssignmentSource.of(view, task));
+        touched.add(session);
+      }
+    }
+  }
+
+  private void route(
+      Session session,
+      @Nullable Task before,
+      @Nullable Task after,
+      Commit commit,
+      Set<Session> touched) {
+    if (after == null) {
+      if (before != null) {
+        withdrawing.remove(before.id());
+        session.remove(before.id());
+        touched.add(session);
+      }
+      return;
+    }
+    if (after.state().isBefore(TaskState.ASSIGNED) || after.state().isTerminal()) {
+      return; // not for the node yet, or over there already
+    }
+    @Nullable Task known =
+        before != null && !before.state().isBefore(TaskState.ASSIGNED) ? before : null;
+    if (known != null && known.desiredState() == after.desiredState()) {
+      return;
+    }
+    if (known != null && isStopping(after)) {
+      boolean first = known.isDesiredAlive();
+      if (first ? mustHold(after, commit.revision()) : withdrawing.contains(after.id())) {
+        return;
+      }
+    }
+    session.update(AssignmentSource.of(commit.after(), after));
+    touched.add(session);
+  }
+
+  private static boolean isStopping(Task task) {
+    return !task.isDesiredAlive() && !task.state().isTerminal();
+  }
+
+  /**
+   * Whether the stop of a task must not go out yet; it does as soon as the task's endpoint is
+   * withdrawn. A task that is not running yet has no endpoint, and without its stop its node might
+   * start it beside the task that has the slot.
+   */
+  private boolean mustHold(Task task, long revision) {
+    if (task.state() != TaskState.RUNNING) {
+      return false;
+    }
+    if (withdrawing.contains(task.id())) {
+      return true;
+    }
+    CompletionStage<Void> withdrawn =
+        CompletableFuture.allOf(
+            gate.withdrawn(task, revision).toCompletableFuture(), connections.drained(task.id()));
+    if (withdrawn.toCompletableFuture().isDone()) {
+      return false;
+    }
+    withdrawing.add(task.id());
+    withdrawn.whenComplete((done, failure) -> loop.execute(() -> stop(task.id())));
+    return true;
+  }
+
+  private void stop(TaskId id) {
+    Task task = store.view().task(id);
+    if (withdrawing.remove(id) && task != null && task.nodeId() != null) {
+      Session session = sessions.of(task.nodeId());
+      if (session != null) {
+        session.update(AssignmentSource.of(store.view(), task));
+        session.flush();
+      }
+    }
+  }
+
+  /** This manager no longer leads. */
+  void end() {
+    withdrawing.clear();
+  }
+}
