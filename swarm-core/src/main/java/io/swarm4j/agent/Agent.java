@@ -16,7 +16,6 @@ import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,13 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
-  /** How often it is looked whether tasks still run. */
-  private static final Duration LOOK = Duration.ofMillis(50);
-
   private final NodeId node;
   private final Runtime runtime;
   private final Loop loop;
-  private final Managers managers;
   private final NameResolver names;
   private final NodeMeter meter;
   private final OwnStreams ownStreams;
@@ -57,10 +51,10 @@ public final class Agent implements AutoCloseable {
   private final NodeLease lease;
   private final ManagerConnection connection;
   private final StatusReporter reporter;
+  private final AgentShutdown shutdown;
   private final Map<TaskId, TaskRun> runs = new LinkedHashMap<>();
   private final Map<TaskId, List<Network>> networks = new ConcurrentHashMap<>();
   private String address;
-  private @Nullable CompletableFuture<Void> allHeard;
   private @Nullable TaskStreams streams;
   private AgentListener listener = AgentListener.NONE;
   private NodeDescription described = NodeDescription.UNKNOWN;
@@ -86,7 +80,6 @@ public final class Agent implements AutoCloseable {
     this.loop = loop;
     this.fencing = new SelfFencing(loop);
     this.lease = new NodeLease(loop, this::leaseExpired);
-    this.managers = managers;
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
     this.ownStreams = new OwnStreams(loop, this::container, meter);
@@ -94,6 +87,15 @@ public final class Agent implements AutoCloseable {
         new ManagerConnection(
             node, runtime, loop, chance, managers, fencing, lease, new SessionListener());
     this.reporter = new StatusReporter(loop, connection, meter);
+    this.shutdown =
+        new AgentShutdown(
+            loop,
+            runs.values(),
+            connection,
+            reporter,
+            fencing,
+            lease,
+            connected -> new ShutdownReport(node, loop, managers, meter, connected));
   }
 
   /** Tells what this agent knows from now on; before {@link #start}. */
@@ -269,7 +271,7 @@ public final class Agent implements AutoCloseable {
     @Override
     public void reportHeard(long sequence) {
       if (reporter.heard(sequence)) {
-        lookWhetherHeard();
+        shutdown.checkAllHeard();
       }
     }
 
@@ -389,19 +391,8 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> idle(Duration limit, Set<TaskId> staying) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(() -> lookForTasks(loop.now().plus(limit), staying, done));
+    loop.execute(() -> shutdown.awaitIdle(limit, staying, done));
     return done;
-  }
-
-  private void lookForTasks(Instant end, Set<TaskId> staying, CompletableFuture<Void> done) {
-    boolean idle =
-        runs.entrySet().stream()
-            .allMatch(run -> run.getValue().isOver() || staying.contains(run.getKey()));
-    if (idle || !loop.now().isBefore(end)) {
-      done.complete(null);
-    } else {
-      loop.schedule(LOOK, () -> lookForTasks(end, staying, done));
-    }
   }
 
   /**
@@ -413,23 +404,8 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> retire(Duration limit) {
     CompletableFuture<Void> ended = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          leave(true);
-          endAll(run -> run.retire(limit), limit)
-              .whenComplete((done, failure) -> ended.complete(null));
-        });
+    loop.execute(() -> shutdown.retire(limit, ended));
     return ended;
-  }
-
-  /** Completes once each task has ended, or cannot be ended. */
-  private CompletionStage<Void> endAll(
-      Function<TaskRun, CompletionStage<Void>> end, Duration limit) {
-    return CompletableFuture.allOf(
-        runs.values().stream()
-            .map(run -> end.apply(run).acceptEither(run.giveUpAfter(limit), over -> {}))
-            .map(CompletionStage::toCompletableFuture)
-            .toArray(CompletableFuture[]::new));
   }
 
   /**
@@ -441,50 +417,8 @@ public final class Agent implements AutoCloseable {
    */
   public CompletionStage<Void> shutDown(Duration limit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          if (lease.timing() != null && !connection.isClosed()) {
-            handOver(limit, done);
-            return;
-          }
-          ShutdownReport report = new ShutdownReport(node, loop, managers, meter, hasSession());
-          reporter.forEachUnheard(report::add);
-          leave(true);
-          endAll(run -> run.shutDown(limit, report), limit)
-              .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
-        });
+    loop.execute(() -> shutdown.shutDown(limit, done));
     return done;
-  }
-
-  /**
-   * A node with a lease keeps its session until its tasks have ended: their successors must wait
-   * for that, however long the grace period is. If the lease expires meanwhile, the grace is cut
-   * short.
-   */
-  private void handOver(Duration limit, CompletableFuture<Void> done) {
-    connection.announceClosing();
-    CompletableFuture<Void> heard = new CompletableFuture<>();
-    var unused =
-        heard.thenRun(
-            () -> {
-              leave(true);
-              done.complete(null);
-            });
-    endAll(run -> run.handOver(limit), limit)
-        .whenCompleteAsync(
-            (ended, failure) -> {
-              allHeard = heard;
-              loop.schedule(ShutdownReport.LIMIT, () -> heard.complete(null));
-              lookWhetherHeard();
-            },
-            loop);
-  }
-
-  private void lookWhetherHeard() {
-    boolean told = hasSession() ? reporter.isAllHeard() : runs.isEmpty();
-    if (allHeard != null && told) {
-      allHeard.complete(null);
-    }
   }
 
   /**
@@ -507,17 +441,11 @@ public final class Agent implements AutoCloseable {
   private void end(boolean inGoodOrder) {
     loop.execute(
         () -> {
-          leave(inGoodOrder);
+          shutdown.leave(inGoodOrder);
           ownStreams.close();
           runs.values().forEach(TaskRun::abandon);
         });
     runtime.close();
-  }
-
-  private void leave(boolean inGoodOrder) {
-    fencing.close();
-    lease.close();
-    connection.close(inGoodOrder);
   }
 
   /** The node has another address, which it tells in a new session. Any thread. */
