@@ -1,5 +1,6 @@
 package io.swarm4j.orchestrator;
 
+import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Actor;
@@ -7,6 +8,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -30,8 +33,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A turn starts as soon as there is something to do; what arrives during a turn waits for the
  * next one, so that load is batched and a lone request is never delayed. A request that fails
- * leaves no trace. A reconciler that throws costs the turn: its writes are dropped and all
- * reconcilers start afresh from the committed state.
+ * leaves no trace. No answer, not even a refusal, is given before the state that it rests on is
+ * committed. Two requests never write one object in one turn, so that a version names one value. A
+ * reconciler that throws costs the turn: its writes are dropped and all reconcilers start afresh
+ * from the committed state.
  */
 public final class ControlLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
@@ -77,7 +82,7 @@ public final class ControlLoop implements AutoCloseable {
    * Hands in a request. Any thread.
    *
    * @param request reads and writes the transaction; what it throws fails the stage, and nothing of
-   *     it is kept
+   *     it is kept. It runs again in the next turn if another request has written the same object
    * @return completes on the loop once what was written is committed
    */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
@@ -152,6 +157,7 @@ public final class ControlLoop implements AutoCloseable {
       takeRequests(tx, taken);
       takeDuties(tx, taken);
       followUp(tx);
+      taken.forEach(outcome -> outcome.turnEnds(tx));
     } catch (RuntimeException | Error fault) {
       abandon(taken, fault);
       return;
@@ -164,13 +170,36 @@ public final class ControlLoop implements AutoCloseable {
 
   private void takeRequests(StoreTransaction tx, List<Outcome> taken) {
     for (Request<?> request = requests.poll(); request != null; request = requests.poll()) {
-      if (request.run(tx)) {
+      StoreTransaction.Savepoint before = tx.savepoint();
+      request.run(tx, before);
+      if (!taken.isEmpty() && overwrites(tx, before)) {
+        tx.rollback(before);
+        requests.addFirst(request);
+        return;
+      }
+      if (request.refusal instanceof Provisional) {
+        request.answer();
+      } else {
         taken.add(request);
       }
       if (tx.isFull()) {
         return;
       }
     }
+  }
+
+  /** Whether a request has changed an object that already had this turn's version. */
+  private static boolean overwrites(StoreTransaction tx, StoreTransaction.Savepoint before) {
+    for (Change change : tx.journal().subList(before.journalSize(), tx.size())) {
+      if (isOfTurn(change.before(), tx) && isOfTurn(before.state().object(change.id()), tx)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isOfTurn(@Nullable StoreObject object, Transaction tx) {
+    return object != null && object.meta().version() == tx.revision();
   }
 
   private void takeDuties(StoreTransaction tx, List<Outcome> taken) {
@@ -217,7 +246,7 @@ public final class ControlLoop implements AutoCloseable {
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                taken.forEach(Outcome::succeed);
+                taken.forEach(Outcome::answer);
               } else {
                 taken.forEach(outcome -> outcome.fail(failure));
               }
@@ -320,7 +349,10 @@ public final class ControlLoop implements AutoCloseable {
 
   /** Who waits for the end of a turn. */
   private interface Outcome {
-    void succeed();
+    /** Nothing more is written in this turn. */
+    default void turnEnds(Transaction tx) {}
+
+    void answer();
 
     void fail(Throwable failure);
   }
@@ -328,7 +360,7 @@ public final class ControlLoop implements AutoCloseable {
   private record Duty(Consumer<Transaction> action, CompletableFuture<@Nullable Void> done)
       implements Outcome {
     @Override
-    public void succeed() {
+    public void answer() {
       done.complete(null);
     }
 
@@ -343,8 +375,10 @@ public final class ControlLoop implements AutoCloseable {
     private final String actor;
     private final CompletableFuture<T> result;
 
-    @SuppressWarnings("NullAway.Init") // set by run before succeed is called
+    @SuppressWarnings("NullAway.Init") // set by run before answer is called
     private T value;
+
+    private @Nullable Throwable refusal;
 
     Request(Function<Transaction, T> action, String actor, CompletableFuture<T> result) {
       this.action = action;
@@ -352,24 +386,35 @@ public final class ControlLoop implements AutoCloseable {
       this.result = result;
     }
 
-    boolean run(StoreTransaction tx) {
-      StoreTransaction.Savepoint savepoint = tx.savepoint();
+    void run(StoreTransaction tx, StoreTransaction.Savepoint before) {
+      refusal = null;
       try {
         value = action.apply(tx);
         if (!actor.isEmpty()) {
-          tx.by(actor, savepoint);
+          tx.by(actor, before);
         }
-        return true;
       } catch (RuntimeException | Error refused) {
-        tx.rollback(savepoint);
-        result.completeExceptionally(refused);
-        return false;
+        tx.rollback(before);
+        refusal = refused;
+      }
+    }
+
+    /** The caller gets the object that its version names, with what reconcilers have added. */
+    @Override
+    @SuppressWarnings("unchecked") // the same id leads to an object of the same type
+    public void turnEnds(Transaction tx) {
+      if (value instanceof StoreObject written && isOfTurn(written, tx)) {
+        value = (T) Objects.requireNonNullElse(tx.object(written.id()), written);
       }
     }
 
     @Override
-    public void succeed() {
-      result.complete(value);
+    public void answer() {
+      if (refusal == null) {
+        result.complete(value);
+      } else {
+        result.completeExceptionally(refusal);
+      }
     }
 
     @Override

@@ -68,6 +68,41 @@ class ControlLoopTest {
   }
 
   @Test
+  void aRefusalWaitsForTheCommitOfWhatItRestsOn() {
+    log.hold();
+    submit(tx -> newService(tx, "web"));
+    CompletableFuture<Service> refused =
+        submit(
+            tx -> {
+              throw new ConflictException("web exists");
+            });
+    assertThat(refused).isNotDone();
+
+    log.release();
+    time.settle();
+
+    assertThatThrownBy(refused::join).hasCauseInstanceOf(ConflictException.class);
+  }
+
+  @Test
+  void eachWriteOfAnObjectGetsAVersionOfItsOwn() {
+    Service web = submit(tx -> newService(tx, "web")).join();
+    List<CompletableFuture<Service>> writes = new ArrayList<>();
+    for (int replicas = 0; replicas < 40; replicas++) {
+      ServiceSpec spec = web.spec().withReplicas(replicas);
+      writes.add(later(tx -> tx.put(web.withSpec(spec))));
+    }
+
+    time.settle();
+
+    assertThat(writes)
+        .map(write -> write.join().meta().version())
+        .isSorted()
+        .doesNotHaveDuplicates();
+    assertThat(store.view().serviceNamed("web")).isEqualTo(writes.get(39).join());
+  }
+
+  @Test
   void aFailingRequestLeavesNoTraceWhileItsNeighboursCommit() {
     CompletableFuture<Service> before = later(tx -> newService(tx, "before"));
     CompletableFuture<Service> failing =
