@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.Transaction;
@@ -43,7 +44,9 @@ final class LeaderRequests {
                 .toList();
     return managers.isEmpty()
         ? submit(request)
-        : managers.get(turn++ % managers.size()).submit(request);
+        : managers
+            .get(turn++ % managers.size())
+            .submit(RequestContext.capture(cluster.time()), request);
   }
 
   /** A manager without power answers nothing, and the caller's connection to it would break. */

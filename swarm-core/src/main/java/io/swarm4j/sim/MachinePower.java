@@ -7,6 +7,7 @@ import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ElectionNotice;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
+import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
@@ -55,8 +56,10 @@ final class MachinePower {
             cluster.supervision().watched(components));
     Manager manager = assembly.manager();
     machine.assembly = assembly;
-    machine.forwarder =
-        assembly.forwardOver(new SimulatedLeaderLink(cluster, machine, loop), requestNumbers);
+    SimulatedLeaderLink link = new SimulatedLeaderLink(cluster, machine, loop);
+    ReadBarrier reads = new ReadBarrier(manager, () -> link.readIndex(manager));
+    machine.reads = reads;
+    machine.forwarder = assembly.forwardOver(link, reads::caughtUp, requestNumbers);
     machine.manager = manager;
     machine.components = components;
     cluster.supervision().follow(machine.name, manager);
@@ -98,6 +101,10 @@ final class MachinePower {
     if (machine.forwarder != null) {
       machine.forwarder.close();
     }
+    if (machine.reads != null) {
+      machine.reads.close();
+    }
+    machine.reads = null;
     machine.forwarder = null;
     machine.assembly = null;
     if (machine.manager != null) {

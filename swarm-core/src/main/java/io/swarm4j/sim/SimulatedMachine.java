@@ -4,6 +4,7 @@ import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.Forwarder;
 import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
@@ -32,6 +33,7 @@ final class SimulatedMachine {
   @Nullable Manager manager;
   @Nullable ManagerAssembly assembly;
   @Nullable Forwarder forwarder;
+  @Nullable ReadBarrier reads;
 
   /** The newest connection of its agent. */
   Managers.@Nullable Link link;

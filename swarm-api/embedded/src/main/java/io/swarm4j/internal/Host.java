@@ -2,6 +2,7 @@ package io.swarm4j.internal;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.PortProblem;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.AdmissionChain;
 import io.swarm4j.internal.api.OptimisticUpdates;
@@ -186,14 +187,24 @@ public final class Host implements AutoCloseable {
     return watches;
   }
 
-  /** Hands a request to the leader. */
+  /** The context of a call that begins now; only on the thread on which the user has called. */
+  public RequestContext context() {
+    return RequestContext.capture(options.time());
+  }
+
+  /** Hands the only request of a call to the leader; only on the user's thread. */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return UpdateCall.send(() -> forUsers(admit(request)));
+    return submit(context(), request);
+  }
+
+  /** Hands a request to the leader. */
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    return UpdateCall.send(() -> forUsers(admit(context, request)));
   }
 
   /** The same with a result that completes on the swarm's own threads. */
-  public <T> CompletionStage<T> admit(Function<Transaction, T> request) {
-    return chain.submit(request, state::submit);
+  public <T> CompletionStage<T> admit(RequestContext context, Function<Transaction, T> request) {
+    return chain.submit(context, request, admitted -> state.submit(context, admitted));
   }
 
   /** What every request of a user passes. */

@@ -3,6 +3,7 @@ package io.swarm4j.internal;
 import io.swarm4j.PortProblem;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.ContainerSpec;
@@ -53,8 +54,8 @@ final class ScopedAccess {
     }
 
     @Override
-    public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-      return whole.submit(tx -> request.apply(existing(tx).in(name)));
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return whole.submit(context, tx -> request.apply(existing(tx).in(name)));
     }
 
     /** Does not fail once the scope is gone, so that waits and streams see its objects go. */

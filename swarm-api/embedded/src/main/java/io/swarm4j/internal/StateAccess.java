@@ -1,5 +1,6 @@
 package io.swarm4j.internal;
 
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
@@ -23,7 +24,7 @@ public interface StateAccess {
   Manager manager();
 
   /** Has the leader run a request in a transaction. */
-  <T> CompletionStage<T> submit(Function<Transaction, T> request);
+  <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request);
 
   /** The newest state that is known here; does not wait. */
   default View known() {

@@ -19,7 +19,9 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,15 +33,16 @@ import org.jspecify.annotations.Nullable;
  * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
  * re-specified since in its scope ({@link RecentChanges}): progress of tasks, nodes and roll-outs
  * does not matter. Else a change of one object is judged on the newest state (readmission), so that
- * a client that writes through this manager without pause does not keep others from it; with any
- * other request, or if that judgement is no, the other manager catches up and runs the request
- * again.
+ * a client that writes through this manager without pause does not keep others from it. That is so
+ * unless something has changed that the request may have left unwritten only because it was stale,
+ * such as another service of its stack. With any other request, or if that judgement is no, the
+ * other manager catches up and runs the request again.
  *
  * <p>A transaction of a user states what it has read, and just that is checked. So records do not
  * count as specified, and transactions that are independent of each other do not conflict.
  *
- * <p>A request that is sent again because its answer was lost finds its objects changed, and its
- * sender has seen by its number that it was carried out. On the leader's loop only.
+ * <p>A request that arrives again, because its answer was lost or late, gets the same answer. On
+ * the leader's loop only.
  */
 final class ForwardedWrites implements Reconciler {
   /** Changes of what users specify. */
@@ -50,19 +53,34 @@ final class ForwardedWrites implements Reconciler {
 
   private final BiPredicate<State, StoreObject> readmission;
 
-  ForwardedWrites(BiPredicate<State, StoreObject> readmission) {
+  private final AppliedRequestIds applied;
+
+  /** The numbers of recent requests that were refused, whose senders have gone on without them. */
+  private final Set<Long> refused = new LinkedHashSet<>();
+
+  ForwardedWrites(BiPredicate<State, StoreObject> readmission, AppliedRequestIds applied) {
+    this.applied = applied;
     this.readmission = readmission;
   }
 
   /** Puts what a request did into {@code tx}, or refuses all of it. */
   Outcome apply(Transaction tx, Write request) {
     long newest = tx.revision() - 1;
+    Long earlier = applied.revisionOf(request.number());
+    if (earlier != null) {
+      return new Outcome(earlier, earlier);
+    }
     List<Premise> premises = request.premises();
-    if (!writesWhatItRead(tx, request)
+    if (refused.contains(request.number())
+        || !writesWhatItRead(tx, request)
         || overlooksRuns(tx, request)
         || !(premises == null
             ? applyRequest(tx, request)
             : applyTransaction((StoreTransaction) tx, request, premises))) {
+      refused.add(request.number());
+      if (refused.size() > AppliedRequestIds.MAX_RECENT) {
+        refused.remove(refused.iterator().next());
+      }
       return new Outcome(null, newest);
     }
     if (tx instanceof StoreTransaction turn) {
@@ -150,7 +168,9 @@ final class ForwardedWrites implements Reconciler {
     StoreObject made = puts.get(0);
     boolean known = tx.object(made.id()) != null;
     // One that is not there must not have been created and deleted since by the same request.
-    return (known || deleted.noneSince(request, tx)) && readmission.test(tx, made);
+    return (known || deleted.noneSince(request, tx))
+        && specified.noneInGroupSince(made, request, tx)
+        && readmission.test(tx, made);
   }
 
   /** The version of a stored object; 0 for none. */

@@ -3,54 +3,66 @@ package io.swarm4j.assembly.internal;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.model.Meta;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.Authored;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Submits requests on any manager: the leader runs them itself, a follower forwards them. A
- * forwarded request is run on this manager's copy of the state, and the leader commits what it did.
- * A request that the newest state refuses is refused; one that only an old state refuses is run
- * again, unless the log shows by its number that it was carried out. A manager that comes to lead
- * meanwhile runs by itself what it has not heard of.
+ * Submits requests on any manager: the leader runs them itself, a follower runs them on its copy of
+ * the state and has the leader commit what they did.
+ *
+ * <p>A request that writes is confirmed by its commit. One that writes nothing, because it finds
+ * what it wants or is refused, is a read, and is confirmed as one: its result counts only after the
+ * read barrier, on a follower that lags as on a leader that was replaced without knowing it.
  */
 public final class Forwarder implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
-
-  /** How often to look whether the copy has caught up. */
-  private static final Duration CATCH_UP = Duration.ofMillis(2);
+  /** How often to check whether the copy has caught up. */
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private final Manager manager;
   private final AppliedRequestIds applied;
   private final LeaderLink link;
+  private final Supplier<CompletionStage<Void>> barrier;
   private final Chance chance; // of the manager's loop
   private final Set<Attempt<?>> open = new LinkedHashSet<>(); // of the manager's loop
   private final Set<CompletableFuture<?>> results = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
-  Forwarder(Manager manager, AppliedRequestIds applied, LeaderLink link, Chance chance) {
+  Forwarder(
+      Manager manager,
+      AppliedRequestIds applied,
+      LeaderLink link,
+      Supplier<CompletionStage<Void>> barrier,
+      Chance chance) {
     this.manager = manager;
     this.applied = applied;
     this.link = link;
+    this.barrier = barrier;
     this.chance = chance;
   }
 
@@ -71,211 +83,278 @@ public final class Forwarder implements AutoCloseable {
   /**
    * Runs a request on the newest state and has the leader commit what it did. Any thread.
    *
-   * @return what the request returned, objects as they are stored now
+   * @return what the request returned; an object as its commit has stored it
    */
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return manager.isLeading() ? asLeader(request) : forward(request);
-  }
-
-  /** What has not begun when this manager stops leading goes to the next leader. */
-  private <T> CompletionStage<T> asLeader(Function<Transaction, T> request) {
-    AtomicBoolean begun = new AtomicBoolean();
-    Function<Transaction, T> noted =
-        tx -> {
-          begun.set(true);
-          return request.apply(tx);
-        };
-    Function<Throwable, CompletionStage<T>> otherwise =
-        failure -> begun.get() ? CompletableFuture.failedFuture(failure) : forward(request);
-    return manager.control().submit(noted).exceptionallyCompose(Actor.keep(otherwise));
-  }
-
-  private <T> CompletionStage<T> forward(Function<Transaction, T> request) {
-    Attempt<T> attempt = new Attempt<>(request, Actor.current(), manager.loop().now().plus(LIMIT));
-    results.add(attempt.result);
-    attempt.result.whenComplete((value, failure) -> results.remove(attempt.result));
-    if (closed) {
-      end(attempt.result);
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    Attempt<T> attempt = new Attempt<>(context, request);
+    if (manager.isLeading()) {
+      attempt.runAsLeader();
     } else {
-      manager.loop().execute(attempt::begin);
+      attempt.onLoop(attempt::run);
     }
     return attempt.result;
   }
 
   /** This manager leads now: what others committed before it has seen. On the manager's loop. */
   void leads() {
-    List.copyOf(open).forEach(attempt -> attempt.run(0));
+    List.copyOf(open).forEach(Attempt::run);
   }
 
-  /** One request on its way. On the manager's loop. */
+  /** One request on its way. On the manager's loop, once it is not a leader's plain write. */
   private final class Attempt<T> {
+    private final RequestContext context;
     private final Function<Transaction, T> request;
-    private final String actor;
-    private final Instant deadline;
     private final CompletableFuture<T> result = new CompletableFuture<>();
-    private long sent;
+
+    /** The numbers of its writes; the log may still show one that a former leader has refused. */
+    private final List<Long> sent = new ArrayList<>(0);
+
     private int tries;
+    private boolean committed;
+
+    /** Whether this manager has every change that was confirmed before the request began. */
+    private boolean current;
+
     private CompletableFuture<?> call = CompletableFuture.completedFuture(null);
-    private Runnable whenDone = () -> {};
 
-    Attempt(Function<Transaction, T> request, String actor, Instant deadline) {
+    Attempt(RequestContext context, Function<Transaction, T> request) {
+      this.context = context;
       this.request = request;
-      this.actor = actor;
-      this.deadline = deadline;
     }
 
-    private void begin() {
-      open.add(this);
-      result.whenComplete((value, failure) -> manager.loop().execute(this::settle));
-      run(0);
+    /** Continues on the manager's loop, or fails if that ends first. Any thread. */
+    private void onLoop(Runnable next) {
+      if (results.add(result)) {
+        var unused = result.whenComplete((value, failure) -> ended());
+      }
+      if (closed) {
+        end(result);
+      } else {
+        manager.loop().execute(next);
+      }
     }
 
-    /** What becomes of it does not depend on who leads any more. */
-    private void settle() {
-      open.remove(this);
+    private void ended() {
+      results.remove(result);
+      manager
+          .loop()
+          .execute(
+              () -> {
+                open.remove(this);
+                call.cancel(false);
+                sent.forEach(applied::forget);
+              });
     }
 
-    /** Runs the request; a refusal counts if the state has reached {@code current}, above 0. */
-    private void run(long current) {
-      tries++;
+    /** Continues on the loop, unless the request has ended or was run again by then. */
+    private <V> void after(CompletionStage<V> stage, BiConsumer<V, @Nullable Throwable> next) {
+      int mine = tries;
+      stage.whenComplete(
+          (value, failure) ->
+              onLoop(
+                  () -> {
+                    if (isAt(mine)) {
+                      next.accept(value, failure == null ? null : cause(failure));
+                    }
+                  }));
+    }
+
+    private boolean isAt(int attempt) {
+      return attempt == tries && !committed && !result.isDone();
+    }
+
+    private void run() {
+      if (!isAt(tries)) {
+        return;
+      }
+      int conflicts = tries++;
       call.cancel(false);
-      if (sent != 0 && applied.forget(sent)) {
-        whenDone.run();
-        return;
-      }
-      if (manager.isLeading()) {
-        settle();
-        Actor.as(actor, () -> manager.control().submit(request))
-            .whenComplete(
-                (value, failure) -> {
-                  if (failure != null) {
-                    result.completeExceptionally(failure);
-                  } else {
-                    result.complete(value);
-                  }
-                });
-        return;
-      }
-      if (manager.loop().now().isAfter(deadline)) {
-        fail(
-            new UnavailableException(
-                "others changed the swarm too often within "
-                    + LIMIT.toSeconds()
-                    + " s for this change to succeed, which was tried "
-                    + (tries - 1)
-                    + " times; try again, or use the manager that leads"));
-        return;
-      }
       UnavailableException broken = manager.store().failure().orElse(null);
       if (broken != null) {
-        result.completeExceptionally(
-            new UnavailableException(String.valueOf(broken.getMessage()), broken));
-        return;
+        fail(new UnavailableException(String.valueOf(broken.getMessage()), broken));
+      } else if (!context.mayRetry(conflicts)) {
+        fail(contended(conflicts));
+      } else if (manager.isLeading()) {
+        open.remove(this);
+        runAsLeader();
+      } else {
+        open.add(this);
+        runAsFollower();
       }
+    }
+
+    private void runAsLeader() {
+      long leadership = manager.leadership();
+      ObservedRequest<T> run = new ObservedRequest<>(request);
+      context
+          .submitTo(manager.control(), run)
+          .whenComplete(
+              (value, failure) -> {
+                Runnable answer = () -> finish(value, failure);
+                Runnable unlessReplaced =
+                    () ->
+                        (manager.leadership() == leadership ? answer : (Runnable) this::run).run();
+                if (run.wrote || failure instanceof Provisional) {
+                  answer.run();
+                } else if (run.isAnswer(failure)) {
+                  onLoop(() -> confirmRead(answer, unlessReplaced));
+                } else {
+                  onLoop(unlessReplaced);
+                }
+              });
+    }
+
+    private void runAsFollower() {
       View view = manager.store().view();
       StoreTransaction tx = new StoreTransaction(view, manager.loop().now(), Integer.MAX_VALUE);
       T value;
       try {
         value = request.apply(tx);
-      } catch (RuntimeException refused) {
-        if (current > 0) {
-          result.completeExceptionally(refused);
-        } else {
-          Runnable again = unlessRunAgain(() -> run(view.revision()));
-          send(write(view, tx, List.of(), "", 0), again, again);
-        }
+      } catch (RuntimeException | Error refused) {
+        confirmRead(() -> fail(refused), this::run);
         return;
       }
       List<Change> changes = tx.netChanges();
       if (changes.isEmpty()) {
-        result.complete(value);
+        confirmRead(() -> result.complete(value), this::run);
       } else {
-        sent = chance.nextLong();
-        whenDone = () -> result.complete(asStored(value));
-        applied.expect(sent);
-        send(
-            write(view, tx, changes, actor, sent).stating(value),
-            whenDone,
-            () -> result.complete(value));
+        send(write(view, tx, changes, context.actor(), chance.nextLong()).stating(value), value);
       }
     }
 
-    /**
-     * Asks the leader to commit.
-     *
-     * @param whenCommitted once this manager's copy shows it
-     * @param unseen if the copy does not show in time what the leader has confirmed
-     */
-    private void send(Write write, Runnable whenCommitted, Runnable unseen) {
-      int present = tries;
-      CompletableFuture<Outcome> asked =
-          link.send(write, Duration.between(manager.loop().now(), deadline));
+    /** The rule for a request that has written nothing. */
+    private void confirmRead(Runnable answer, Runnable afterBarrier) {
+      if (current) {
+        answer.run();
+        return;
+      }
+      after(
+          barrier.get(),
+          (done, failure) -> {
+            if (failure == null) {
+              current = true;
+              afterBarrier.run();
+            } else {
+              fail(failure);
+            }
+          });
+    }
+
+    private void send(Write write, T value) {
+      sent.add(write.number());
+      applied.expect(
+          write.number(),
+          commit -> {
+            committed = true;
+            onLoop(() -> result.complete(asStored(value, write, commit)));
+          });
+      CompletableFuture<Outcome> asked = link.send(write, context.remaining());
       call = asked;
-      asked.whenComplete(
-          (outcome, failure) ->
-              manager
-                  .loop()
-                  .execute(
-                      () -> {
-                        if (present != tries) {
-                          return; // it was run again since
-                        }
-                        if (failure != null) {
-                          fail(failure);
-                        } else {
-                          heard(outcome, whenCommitted, unseen);
-                        }
-                      }));
-    }
-
-    private Runnable unlessRunAgain(Runnable next) {
-      int present = tries;
-      return () -> {
-        if (present == tries) {
-          next.run();
-        }
-      };
-    }
-
-    /** The answer did not come, which is no failure if the log has shown the commit. */
-    private void fail(Throwable reason) {
-      if (applied.forget(sent)) {
-        whenDone.run();
-      } else {
-        result.completeExceptionally(reason);
-      }
-    }
-
-    private void heard(Outcome outcome, Runnable whenCommitted, Runnable unseen) {
-      Long committed = outcome.committed();
-      if (committed != null) {
-        applied.forget(sent);
-        settle();
-        whenAt(committed, whenCommitted, unseen);
-      } else {
-        long newest = Math.max(1, outcome.newest());
-        whenAt(
-            newest,
-            unlessRunAgain(() -> run(newest)),
-            unlessRunAgain(
-                () ->
-                    fail(
-                        new UnavailableException(
-                            "this manager has not caught up with the leader within "
-                                + LIMIT.toSeconds()
-                                + " s"))));
-      }
+      after(
+          asked,
+          (outcome, failure) -> {
+            if (failure != null) {
+              fail(failure);
+              return;
+            }
+            Long revision = outcome.committed();
+            if (revision == null) {
+              whenAt(outcome.newest(), this::run, () -> fail(lagging()));
+            } else {
+              open.remove(this);
+              // Unless the log shows it first: a snapshot does not, nor a copy that lags.
+              Runnable answer = () -> result.complete(committedAt(value, write, revision));
+              whenAt(revision, answer, answer);
+            }
+          });
     }
 
     private void whenAt(long revision, Runnable next, Runnable late) {
+      poll(
+          tries, MonotonicTime.now(manager.loop()).plus(context.remaining()), revision, next, late);
+    }
+
+    private void poll(int attempt, MonotonicTime end, long revision, Runnable next, Runnable late) {
+      if (!isAt(attempt)) {
+        return;
+      }
       if (manager.store().view().revision() >= revision || manager.isLeading()) {
         next.run();
-      } else if (manager.loop().now().isAfter(deadline)) {
+      } else if (MonotonicTime.now(manager.loop()).isAfter(end)) {
         late.run();
       } else {
-        manager.loop().schedule(CATCH_UP, () -> whenAt(revision, next, late));
+        manager.loop().schedule(POLL_INTERVAL, () -> poll(attempt, end, revision, next, late));
       }
     }
+
+    private void finish(T value, @Nullable Throwable failure) {
+      if (failure == null) {
+        result.complete(value);
+      } else {
+        fail(failure);
+      }
+    }
+
+    private void fail(Throwable reason) {
+      if (!committed) {
+        result.completeExceptionally(reason);
+      }
+    }
+  }
+
+  /** A request on the leader, and what its last run did. */
+  private static final class ObservedRequest<T> implements Function<Transaction, T> {
+    private final Function<Transaction, T> request;
+
+    private boolean wrote;
+    private @Nullable Throwable refusal;
+
+    ObservedRequest(Function<Transaction, T> request) {
+      this.request = request;
+    }
+
+    @Override
+    public T apply(Transaction tx) {
+      int before = tx.size();
+      wrote = false;
+      try {
+        T value = request.apply(tx);
+        wrote = tx.size() > before;
+        return value;
+      } catch (RuntimeException | Error refused) {
+        refusal = refused;
+        throw refused;
+      }
+    }
+
+    /** Whether an outcome is the request's own, and not that of a leadership that has ended. */
+    @SuppressWarnings("ReferenceEquality") // this very exception
+    boolean isAnswer(@Nullable Throwable failure) {
+      return failure == null || failure == refusal;
+    }
+  }
+
+  private static UnavailableException contended(int tries) {
+    return new UnavailableException(
+        "others changed the swarm too often within "
+            + RequestContext.TIMEOUT.toSeconds()
+            + " s for this change to succeed, which was tried "
+            + tries
+            + " times; try again, or use the manager that leads");
+  }
+
+  private static UnavailableException lagging() {
+    return new UnavailableException(
+        "this manager has not caught up with the leader within "
+            + RequestContext.TIMEOUT.toSeconds()
+            + " s");
+  }
+
+  /** What has failed, without the wrapper that a completion stage puts around it. */
+  static Throwable cause(Throwable failure) {
+    return failure instanceof CompletionException && failure.getCause() != null
+        ? cause(failure.getCause())
+        : failure;
   }
 
   /**
@@ -307,13 +386,23 @@ public final class Forwarder implements AutoCloseable {
     return new Write(base.revision(), entry, versions, number);
   }
 
-  /** An object as it is stored, with the version that the leader gave it. */
+  /** An object as a commit has stored it, whatever has become of it since. */
   @SuppressWarnings("unchecked") // the same id leads to an object of the same type
-  private <T> T asStored(T value) {
-    if (value instanceof StoreObject object) {
-      StoreObject stored = manager.store().view().object(object.id());
-      return stored == null ? value : (T) stored;
+  private static <T> T asStored(T value, Write write, Commit commit) {
+    StoreObject stored =
+        value instanceof StoreObject object ? commit.after().object(object.id()) : null;
+    return stored == null ? committedAt(value, write, commit.revision()) : (T) stored;
+  }
+
+  /** A result with the leader's revision in place of the one that this manager had assumed. */
+  @SuppressWarnings("unchecked") // both methods return the type that they are called on
+  private static <T> T committedAt(T value, Write write, long revision) {
+    if (value instanceof StoreObject object && object.meta().version() > write.base()) {
+      Meta meta = object.meta();
+      return (T)
+          object.withMeta(
+              new Meta(revision, meta.createdAt(), meta.updatedAt(), meta.scope(), meta.owner()));
     }
-    return value;
+    return value instanceof Premise.Stated stated ? (T) stated.committedAt(revision) : value;
   }
 }

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,7 @@ public final class ManagerAssembly implements AutoCloseable {
       BiPredicate<State, StoreObject> readmission,
       List<? extends Reconciler> components) {
     this.time = time;
-    this.forwarded = new ForwardedWrites(readmission);
+    this.forwarded = new ForwardedWrites(readmission, applied);
     List<Reconciler> all = new ArrayList<>(List.of(forwarded));
     all.addAll(components);
     this.manager = new Manager(loop, chance, log, gate, all);
@@ -85,10 +86,12 @@ public final class ManagerAssembly implements AutoCloseable {
   /**
    * Makes this manager's end for requests, which reaches the leader over {@code link}.
    *
+   * @param barrier completes once this manager has every change that was confirmed before the call
    * @param chance source of request numbers that no other manager uses
    */
-  public Forwarder forwardOver(LeaderLink link, Chance chance) {
-    Forwarder fresh = new Forwarder(manager, applied, link, chance);
+  public Forwarder forwardOver(
+      LeaderLink link, Supplier<CompletionStage<Void>> barrier, Chance chance) {
+    Forwarder fresh = new Forwarder(manager, applied, link, barrier, chance);
     forwarder = fresh;
     return fresh;
   }

@@ -19,6 +19,11 @@ public record Premise(Key key, long version) {
   /** The result of a request that says what it has read, so that the leader can check just that. */
   public interface Stated {
     List<Premise> premises();
+
+    /**
+     * The same once the leader has committed it; a follower cannot know the revision beforehand.
+     */
+    Stated committedAt(long revision);
   }
 
   /** What can be read. */

@@ -33,6 +33,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A manager that does not lead, and whose leader's answers do not come. */
 class ForwarderTest {
@@ -46,6 +48,7 @@ class ForwarderTest {
   private final List<LeaderLink.Write> sent = new ArrayList<>();
   private final AppliedRequestIds carriedOut = new AppliedRequestIds();
   private final AtomicInteger runs = new AtomicInteger();
+  private CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
   private final Forwarder forwarder = forwarder(manager);
 
   private Forwarder forwarder(Manager follower) {
@@ -57,7 +60,7 @@ class ForwarderTest {
               limit, () -> answer.completeExceptionally(new UnavailableException("no way out")));
           return answer;
         };
-    return new Forwarder(follower, carriedOut, unanswered, Chance.seeded(SEED));
+    return new Forwarder(follower, carriedOut, unanswered, () -> barrier, Chance.seeded(SEED));
   }
 
   @AfterEach
@@ -80,6 +83,7 @@ class ForwarderTest {
             NodeRole.WORKER,
             null);
     return way.submit(
+            RequestContext.capture(time),
             tx -> {
               runs.incrementAndGet();
               return tx.put(node);
@@ -98,6 +102,68 @@ class ForwarderTest {
     time.advance(LONG);
 
     assertThat(written).isCompletedWithValueMatching(node -> node.id().equals(new NodeId(1, 2)));
+  }
+
+  @Test
+  void aWriteHasTheVersionOfItsCommit() {
+    CompletableFuture<Node> written = write();
+    time.advance(Duration.ofSeconds(1));
+
+    View view = manager.store().view();
+    carriedOut.committed(
+        new Commit(17, time.now(), List.of(sent.get(0).number()), List.of(), view, view));
+    time.settle();
+
+    assertThat(written).isCompletedWithValueMatching(node -> node.meta().version() == 17);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aRequestThatWritesNothingIsAnsweredOnlyAfterTheReadBarrier(boolean leads, boolean refused) {
+    Manager asked = leads ? follower("leader", MemoryLog.single()) : manager;
+    asked.open();
+    time.settle();
+    barrier = new CompletableFuture<>();
+
+    CompletableFuture<String> answer =
+        forwarder(asked)
+            .<String>submit(
+                RequestContext.capture(time),
+                tx -> {
+                  if (refused) {
+                    throw new ConflictException("the name is taken");
+                  }
+                  return "nothing to do";
+                })
+            .toCompletableFuture();
+    time.advance(Duration.ofSeconds(1));
+    assertThat(answer).isNotDone();
+
+    barrier.complete(null);
+    time.settle();
+    assertThat(answer).isDone();
+    assertThat(answer.isCompletedExceptionally()).isEqualTo(refused);
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aLeaderThatWasReplacedDoesNotAnswerFromItsOwnState() {
+    List<MemoryLog> logs = MemoryLog.group(2);
+    Manager replaced = follower("replaced", logs.get(0));
+    replaced.open();
+    follower("heir", logs.get(1)).open();
+    time.settle();
+    barrier = new CompletableFuture<>();
+    CompletionStage<Integer> answer =
+        forwarder(replaced).submit(RequestContext.capture(time), tx -> runs.incrementAndGet());
+    time.settle();
+
+    replaced.store().close();
+    time.settle();
+    barrier.complete(null);
+    time.settle();
+
+    assertThat(answer).isCompletedWithValue(2);
   }
 
   @Test
@@ -185,6 +251,7 @@ class ForwarderTest {
     CompletionStage<String> answer =
         forwarder(leader)
             .submit(
+                RequestContext.capture(time),
                 tx -> {
                   runs.incrementAndGet();
                   throw new ConflictException("the name is taken");

@@ -3,6 +3,7 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
@@ -24,7 +25,7 @@ import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
-import java.time.Duration;
+import io.swarm4j.time.Time;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -48,12 +49,10 @@ public final class AdmissionChain implements AutoCloseable {
   /** Reviews of one request; each further one means that another request came between. */
   private static final int MOST_REVIEWS = 200;
 
-  /** How long a follower tries to have a write committed. */
-  private static final Duration FOLLOWER_LIMIT = Duration.ofSeconds(30);
-
   private final Links links;
   private final NetworkAccess planes;
   private final Loop timers;
+  private final Time time;
   private final ClusterVolumes volumes;
 
   /** Each fails a review that is under way. */
@@ -73,22 +72,33 @@ public final class AdmissionChain implements AutoCloseable {
     this.links = new Links(options.admission(), options.time(), thread, timers);
     this.planes = planes;
     this.timers = timers;
+    this.time = options.time();
     this.volumes = options.placement().volumes();
   }
 
   /** Has {@code runner} run a request, as often as it takes to admit it. */
-  public <T, R> CompletionStage<R> submit(Function<Transaction, T> request, Runner<T, R> runner) {
+  public <T, R> CompletionStage<R> submit(
+      RequestContext context, Function<Transaction, T> request, Runner<T, R> runner) {
     if (links.isEmpty()) {
       return runner.apply(tx -> withinQuotas(tx, () -> request.apply(tx)));
     }
-    return new Passage<>(Actor.current(), request, runner, new ConcurrentHashMap<>()).run(0);
+    return new Passage<>(context, request, runner, new ConcurrentHashMap<>()).run(0);
+  }
+
+  /** The same for a request of a node. */
+  public <T, R> CompletionStage<R> submit(Function<Transaction, T> request, Runner<T, R> runner) {
+    return submit(RequestContext.capture(time), request, runner);
   }
 
   /** The same for a plan, which runs its request before it returns. */
   public <T, P> CompletionStage<P> plan(
-      Function<Transaction, T> request, Function<Function<Transaction, T>, P> planner) {
+      RequestContext context,
+      Function<Transaction, T> request,
+      Function<Function<Transaction, T>, P> planner) {
     return submit(
-        request, each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run));
+        context,
+        request,
+        each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run));
   }
 
   /** The same on the leader, for what a request did on another manager. */
@@ -103,7 +113,8 @@ public final class AdmissionChain implements AutoCloseable {
       return earlier;
     }
     String caller = write.changes().authors().stream().map(Authored::actor).findFirst().orElse("");
-    Passage<Outcome, Outcome> passage = new Passage<>(caller, request, runner, ofFollowers);
+    Passage<Outcome, Outcome> passage =
+        new Passage<>(RequestContext.capture(time).as(caller), request, runner, ofFollowers);
     passage
         .run(0)
         .whenComplete(
@@ -118,7 +129,7 @@ public final class AdmissionChain implements AutoCloseable {
                       ? outcome.committed() == null
                       : Waiting.cause(failure) instanceof PermissionDeniedException;
               if (again) {
-                timers.schedule(FOLLOWER_LIMIT, forget);
+                timers.schedule(RequestContext.TIMEOUT, forget);
               } else {
                 forget.run();
               }
@@ -174,26 +185,26 @@ public final class AdmissionChain implements AutoCloseable {
 
   /** One request on its way through the chain. */
   private final class Passage<T, R> {
-    private final String actor = Actor.current();
-    private final String caller;
+    private final RequestContext context;
     private final Function<Transaction, T> request;
     private final Runner<T, R> runner;
     private final Map<Proposal, Proposal> verdicts;
     private final Set<Proposal> reviewed = ConcurrentHashMap.newKeySet();
 
     Passage(
-        String caller,
+        RequestContext context,
         Function<Transaction, T> request,
         Runner<T, R> runner,
         Map<Proposal, Proposal> verdicts) {
-      this.caller = caller;
+      this.context = context;
       this.request = request;
       this.runner = runner;
       this.verdicts = verdicts;
     }
 
     CompletionStage<R> run(int reviews) {
-      return Actor.as(actor, () -> runner.apply(tx -> withinQuotas(tx, () -> in(tx))))
+      return runner
+          .apply(tx -> withinQuotas(tx, () -> in(tx)))
           .exceptionallyCompose(
               failure ->
                   Waiting.cause(failure) instanceof Review.Pending pending
@@ -207,7 +218,7 @@ public final class AdmissionChain implements AutoCloseable {
       StoreTransaction.Savepoint start = links.areBuiltIn() ? whole.savepoint() : null;
       for (int reviews = 0; ; reviews++) {
         try {
-          return new Review(caller, verdicts, !links.areBuiltIn())
+          return new Review(context.actor(), verdicts, !links.areBuiltIn())
               .run(whole, () -> request.apply(tx), AdmissionChain.this::recheck);
         } catch (Review.Pending pending) {
           if (start == null) {
@@ -221,7 +232,7 @@ public final class AdmissionChain implements AutoCloseable {
 
     private CompletableFuture<?> decide(Review.Pending pending, int reviews) {
       List<Proposal> asked = pending.proposals;
-      if (reviews == MOST_REVIEWS) {
+      if (reviews == MOST_REVIEWS || !context.mayRetry(reviews)) {
         return CompletableFuture.failedFuture(
             new ConflictException(
                 ConflictException.Kind.OUT_OF_SEQUENCE,

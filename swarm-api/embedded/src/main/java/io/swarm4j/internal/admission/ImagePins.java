@@ -8,7 +8,6 @@ import io.swarm4j.model.Placement;
 import io.swarm4j.model.Placement.Platform;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
-import io.swarm4j.store.Actor;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -45,7 +44,7 @@ public final class ImagePins {
       Function<ImagePins, CompletionStage<T>> next) {
     return resolver == ImageResolver.NONE
         ? next.apply(NONE)
-        : ask(resolver, specs).thenCompose(Actor.keep(next));
+        : ask(resolver, specs).thenCompose(next);
   }
 
   /** Asks for what these specs run and does not have a digest yet. Never fails. */

@@ -13,6 +13,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Provisional;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,7 +42,7 @@ public final class Review {
   private final Set<Proposal> taken = new HashSet<>();
 
   /** Ends a run that has proposals without a verdict; the transaction drops what it wrote. */
-  static final class Pending extends SwarmException {
+  static final class Pending extends SwarmException implements Provisional {
     private static final long serialVersionUID = 1L;
     final transient List<Proposal> proposals;
     final transient View state;

@@ -99,7 +99,7 @@ final class ControllerCall {
 
   private @Nullable Draft reconcile(Controller controller) throws Exception {
     begun = true;
-    Draft draft = new Draft(Draft.hostFor(user), "controller " + kind, seed);
+    Draft draft = new Draft(Draft.hostFor(user), user.context().as("controller " + kind), seed);
     if (!enter()) {
       return null;
     }

@@ -2,6 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.ImageResolver;
 import io.swarm4j.assembly.internal.Premise;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.model.Check;
@@ -51,7 +52,7 @@ final class Draft {
   private final long seed;
   private int writes;
   private int bytes;
-  private String actor;
+  private RequestContext context;
   private @Nullable Duration again;
   private @Nullable Preview preview;
   private volatile boolean ended;
@@ -61,11 +62,11 @@ final class Draft {
    *
    * @param seed of the ids of new objects, so that a read shows the ids that the commit gives
    */
-  Draft(Host host, String actor, long seed) {
+  Draft(Host host, RequestContext context, long seed) {
     this.host = host;
     this.snapshot = host.known();
     this.now = host.options().time().now();
-    this.actor = actor;
+    this.context = context;
     this.seed = seed;
     writesIn(host.scope()); // the receipt
   }
@@ -128,7 +129,8 @@ final class Draft {
     targets.add(target);
     writesIn(target.scope());
     steps.add(step);
-    actor = Actor.current().isEmpty() ? actor : Actor.current();
+    String named = Actor.current(); // the function may act for somebody
+    context = named.isEmpty() ? context : context.as(named);
   }
 
   private void writesIn(String scope) {
@@ -169,8 +171,7 @@ final class Draft {
   /** Resolves images, and hands the request that their digests lead to to the leader. */
   <T> CompletionStage<T> submit(Function<ImagePins, Function<Transaction, T>> request) {
     ImageResolver registry = unresolved.isEmpty() ? ImageResolver.NONE : host.registry();
-    return Actor.as(
-        actor, () -> ImagePins.ask(registry, unresolved, pins -> host.submit(request.apply(pins))));
+    return ImagePins.ask(registry, unresolved, pins -> host.submit(context, request.apply(pins)));
   }
 
   /**

@@ -1,12 +1,12 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.VolumeId;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
@@ -29,11 +29,13 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
+    RequestContext context = host.context();
+    // A read, which a worker can do as well: what is removed is no part of the state.
     return host.forUsers(
-        host.state().caughtUp().thenCompose(Actor.keep(done -> removeIfUnused(name))));
+        host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name)));
   }
 
-  private CompletionStage<Boolean> removeIfUnused(String name) {
+  private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
     View view = host.confined().known(); // the volumes of tenants have other names on nodes
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();
@@ -52,13 +54,16 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
         : volumes
             .remove(name)
             .thenCompose(
-                Actor.keep(
-                    removed -> removed ? release(id) : CompletableFuture.completedFuture(false)));
+                removed ->
+                    removed
+                        ? release(context.renewed(), id)
+                        : CompletableFuture.completedFuture(false));
   }
 
   /** A task that has got the volume meanwhile keeps it, and finds it empty. */
-  private CompletionStage<Boolean> release(VolumeId id) {
+  private CompletionStage<Boolean> release(RequestContext context, VolumeId id) {
     return host.submit(
+        context,
         tx -> {
           io.swarm4j.model.Volume stored = tx.volume(id);
           if (stored != null && VolumeCatalog.users(tx, stored).isEmpty()) {

@@ -1,6 +1,7 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.Workers;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
@@ -17,7 +18,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.orchestrator.JobWrites;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -51,7 +51,7 @@ final class JobCall {
   private final String job;
   private final Map<String, String> parameters;
   private final String id;
-  private final String actor = Actor.current();
+  private final RequestContext context;
   private final CompletableFuture<String> result = new CompletableFuture<>();
   private volatile @Nullable ServiceId service;
   private @Nullable AutoCloseable watch;
@@ -69,6 +69,7 @@ final class JobCall {
 
   private JobCall(Host host, String job, Map<String, String> parameters) {
     this.host = host;
+    this.context = host.context();
     this.loop = host.watches().loop();
     this.job = job;
     this.parameters = Map.copyOf(parameters);
@@ -132,7 +133,7 @@ final class JobCall {
   }
 
   private <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return Actor.as(actor, () -> host.admit(request));
+    return host.admit(context.renewed(), request); // the call has a timeout of its own
   }
 
   /** Returns what keeps the run from starting; empty if it has started, now or before. */

@@ -1,16 +1,17 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
-import io.swarm4j.model.ConflictException;
+import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.store.Actor;
+import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.Provisional;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -49,18 +50,19 @@ public final class OptimisticUpdates {
   }
 
   <S, T> CompletionStage<T> run(Update<S, T> update) {
-    return host.forUsers(UpdateCall.send(() -> inOrder(update)));
+    RequestContext context = host.context();
+    return host.forUsers(UpdateCall.send(() -> inOrder(context, update)));
   }
 
-  private <S, T> CompletionStage<T> inOrder(Update<S, T> update) {
+  private <S, T> CompletionStage<T> inOrder(RequestContext context, Update<S, T> update) {
     Origin origin = new Origin(Thread.currentThread(), update.object());
     CompletionStage<?> earlier = latest.get(origin);
     CompletionStage<T> result =
         earlier == null
-            ? attempt(update, known(update))
+            ? attempt(context, update, known(update), 0)
             : earlier
                 .handle((value, failure) -> true)
-                .thenCompose(Actor.keep(over -> attempt(update, known(update))));
+                .thenCompose(over -> attempt(context.renewed(), update, known(update), 0));
     latest.put(origin, result);
     result.whenComplete((value, failure) -> latest.remove(origin, result));
     return result;
@@ -74,38 +76,44 @@ public final class OptimisticUpdates {
     }
   }
 
-  private <S, T> CompletionStage<T> attempt(Update<S, T> update, @Nullable S seen) {
+  @SuppressWarnings("unchecked") // only this update's request throws it
+  private <S, T> CompletionStage<T> attempt(
+      RequestContext context, Update<S, T> update, @Nullable S seen, int conflicts) {
+    if (!context.mayRetry(conflicts)) {
+      return CompletableFuture.failedFuture(contended(update));
+    }
     UpdateCall call = new UpdateCall();
-    AtomicReference<@Nullable S> newer = new AtomicReference<>();
     Function<Function<Transaction, T>, CompletionStage<T>> compareAndSet =
         write ->
             host.submit(
+                context,
                 tx -> {
                   S present = update.read().apply(tx);
                   if (!present.equals(seen)) {
-                    newer.set(present);
-                    throw outdated(update);
+                    throw new Outdated(present);
                   }
                   return write.apply(tx);
                 });
-    Function<Throwable, CompletionStage<T>> again =
-        failure ->
-            newer.get() == null
-                ? CompletableFuture.failedFuture(failure)
-                : attempt(update, newer.get());
     return request(update, seen, call)
-        .thenCompose(Actor.keep(compareAndSet))
+        .thenCompose(compareAndSet)
         .whenComplete((value, failure) -> call.end(failure == null))
-        .exceptionallyCompose(Actor.keep(again));
+        .exceptionallyCompose(
+            failure ->
+                Waiting.cause(failure) instanceof Outdated outdated
+                    ? attempt(context, update, (S) outdated.present, conflicts + 1)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** A failure of the function counts only if it was given the present spec, like a result. */
   private static <S, T> CompletionStage<Function<Transaction, T>> request(
       Update<S, T> update, @Nullable S seen, UpdateCall call) {
+    if (seen == null) {
+      return CompletableFuture.completedFuture(
+          tx -> {
+            throw new Outdated(update.read().apply(tx));
+          });
+    }
     try {
-      if (seen == null) {
-        throw outdated(update);
-      }
       return update.write().apply(call.apply(update.change(), seen));
     } catch (RuntimeException | Error failure) {
       return CompletableFuture.completedFuture(
@@ -115,8 +123,23 @@ public final class OptimisticUpdates {
     }
   }
 
-  private static ConflictException outdated(Update<?, ?> update) {
-    return new ConflictException(
-        ConflictException.Kind.OUT_OF_SEQUENCE, update.object() + " has changed meanwhile");
+  private static UnavailableException contended(Update<?, ?> update) {
+    return new UnavailableException(
+        "others changed "
+            + update.object()
+            + " before each attempt to update it for "
+            + RequestContext.TIMEOUT.toSeconds()
+            + " s; this update was not stored. Try again");
+  }
+
+  /** Ends a request whose function was given another spec than the present one. */
+  private static final class Outdated extends RuntimeException implements Provisional {
+    private static final long serialVersionUID = 1L;
+    private final transient Object present;
+
+    Outdated(Object present) {
+      super("the spec has changed meanwhile", null, false, false);
+      this.present = present;
+    }
   }
 }

@@ -9,6 +9,7 @@ import io.swarm4j.ServiceAccount;
 import io.swarm4j.ServiceHealth;
 import io.swarm4j.ServicePlan;
 import io.swarm4j.Services;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ServiceLogins;
 import io.swarm4j.internal.admission.ImagePins;
@@ -27,7 +28,6 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UsageReport;
 import io.swarm4j.orchestrator.ServiceWrites;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -70,11 +70,13 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> createAsync(ServiceSpec spec) {
+    RequestContext context = host.context();
     return ImagePins.ask(
         registry,
         List.of(spec),
         pins ->
             host.submit(
+                context,
                 tx -> {
                   ReferenceWarnings.log(tx, spec);
                   return created(tx, pins.pin(spec, null), host.ids().service());
@@ -89,13 +91,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   @Override
   public CompletionStage<Service> applyAsync(ServiceSpec spec) {
     ControllerCall.refuseWrite();
-    // A request that writes nothing never reaches the leader, so it must not see a stale state.
-    return host.forUsers(
-        ImagePins.ask(registry, List.of(spec))
-            .thenCombine(host.state().caughtUp(), (pins, current) -> pins)
-            .thenCompose(
-                Actor.keep(
-                    pins -> host.submit(tx -> applied(tx, spec, pins, host.ids()::service)))));
+    RequestContext context = host.context();
+    return ImagePins.ask(
+        registry,
+        List.of(spec),
+        pins -> host.submit(context, tx -> applied(tx, spec, pins, host.ids()::service)));
   }
 
   Service applied(Transaction tx, ServiceSpec spec, ImagePins pins, Supplier<ServiceId> id) {
@@ -125,10 +125,12 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<ServicePlan> planAsync(ServiceSpec spec) {
-    return ImagePins.ask(registry, List.of(spec), pins -> plan(spec, pins));
+    RequestContext context = host.context();
+    return ImagePins.ask(registry, List.of(spec), pins -> plan(context, spec, pins));
   }
 
-  private CompletionStage<ServicePlan> plan(ServiceSpec spec, ImagePins pins) {
+  private CompletionStage<ServicePlan> plan(
+      RequestContext context, ServiceSpec spec, ImagePins pins) {
     AtomicReference<Ids> ofDryRun = new AtomicReference<>();
     Function<Transaction, Service> request =
         tx -> {
@@ -139,6 +141,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
         };
     return host.chain()
         .plan(
+            context,
             request,
             admitted -> {
               try (DryRun dryRun = new DryRun(host.view(), host.options())) {
@@ -194,11 +197,13 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec) {
+    RequestContext context = host.context();
     return ImagePins.ask(
         registry,
         List.of(spec),
         pins ->
             host.submit(
+                context,
                 tx -> {
                   Service present = Lookup.service(tx, service);
                   requireVersion(present, version);
@@ -304,7 +309,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> promoteAsync(String service) {
-    return onNewest(tx -> ServiceWrites.promote(tx, Lookup.service(tx, service)));
+    return host.submit(tx -> ServiceWrites.promote(tx, Lookup.service(tx, service)));
   }
 
   @Override
@@ -314,13 +319,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> abortAsync(String service) {
-    return onNewest(tx -> ServiceWrites.abort(tx, Lookup.service(tx, service)));
-  }
-
-  /** A follower that lags behind would refuse what the leader accepts. */
-  private CompletionStage<Service> onNewest(Function<Transaction, Service> request) {
-    return host.forUsers(
-        host.state().caughtUp().thenCompose(Actor.keep(current -> host.submit(request))));
+    return host.submit(tx -> ServiceWrites.abort(tx, Lookup.service(tx, service)));
   }
 
   @Override

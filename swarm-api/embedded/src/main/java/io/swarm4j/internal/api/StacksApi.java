@@ -4,6 +4,7 @@ import io.swarm4j.Convergence;
 import io.swarm4j.Logs;
 import io.swarm4j.StackConvergence;
 import io.swarm4j.Stacks;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
@@ -102,10 +103,13 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers) {
+    RequestContext context = host.context();
     return ImagePins.ask(
             host.registry(),
             stack.services(),
-            pins -> host.submit(tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
+            pins ->
+                host.submit(
+                    context, tx -> deployment(tx, stack, stack.services(), pins).run(leftovers)))
         .thenApply(done -> withWarnings(done, stack));
   }
 
@@ -142,7 +146,8 @@ public record StacksApi(Host host) implements Stacks {
 
   @Override
   public CompletionStage<@Nullable Void> removeAsync(String name) {
-    return host.submit(tx -> StackRemoval.begin(tx, name))
+    RequestContext context = host.context();
+    return host.submit(context, tx -> StackRemoval.begin(tx, name))
         .thenCompose(
             removal ->
                 host.watches()
@@ -151,11 +156,12 @@ public record StacksApi(Host host) implements Stacks {
                             removal.services().stream()
                                 .noneMatch(service -> awaitsTasks(view, service)),
                         REMOVAL_LIMIT)
-                    .thenCompose(gone -> finish(removal, gone)))
+                    .thenCompose(gone -> finish(context.renewed(), removal, gone)))
         .thenAccept(removed -> {});
   }
 
-  private CompletionStage<String> finish(StackRemoval removal, boolean gone) {
+  private CompletionStage<String> finish(
+      RequestContext context, StackRemoval removal, boolean gone) {
     if (!gone) {
       throw new UnavailableException(
           "tasks of stack "
@@ -165,7 +171,7 @@ public record StacksApi(Host host) implements Stacks {
               + "; remove the stack again to continue");
     }
     host.stackWarnings().remove(removal.stack());
-    return host.submit(removal::finish);
+    return host.submit(context, removal::finish);
   }
 
   /** Whether tasks are still to end; those of a lost node end when it comes back. */

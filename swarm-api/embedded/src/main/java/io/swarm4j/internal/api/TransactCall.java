@@ -2,6 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.Premise;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.admission.ImagePins;
@@ -11,11 +12,9 @@ import io.swarm4j.model.RecordId;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -28,11 +27,8 @@ import org.jspecify.annotations.Nullable;
  * it can be sent again when its answer is lost. Its steps follow each other, on any thread.
  */
 public final class TransactCall {
-  private static final Duration LIMIT = Duration.ofSeconds(25);
-  private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** The time may have gone by in an outage, after which a conflict is to be expected. */
-  private static final int LEAST_RETRIES = 3;
+  private static final Duration PAUSE = Duration.ofMillis(100);
 
   private final Host user;
   private final Host host;
@@ -42,8 +38,7 @@ public final class TransactCall {
   private final @Nullable String content;
   private final Consumer<? super TransactionApi> work;
   private final Chance chance;
-  private final String actor = Actor.current();
-  private final Instant deadline;
+  private final RequestContext context;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
   private volatile @Nullable Throwable thrown;
   private int conflicts;
@@ -53,7 +48,12 @@ public final class TransactCall {
    *
    * @param revision of the receipt; 0 if the function has to run again
    */
-  private record Outcome(long revision, List<Premise> premises) implements Premise.Stated {}
+  private record Outcome(long revision, List<Premise> premises) implements Premise.Stated {
+    @Override
+    public Outcome committedAt(long committed) {
+      return new Outcome(committed, premises);
+    }
+  }
 
   private TransactCall(
       Host user,
@@ -68,7 +68,7 @@ public final class TransactCall {
     this.receipt = RecordId.of(user.scope(), kind, this.requestId);
     this.content = content;
     this.work = work;
-    this.deadline = host.options().time().now().plus(LIMIT);
+    this.context = host.context();
   }
 
   /**
@@ -119,7 +119,7 @@ public final class TransactCall {
    * @param current whether the known state has all that was confirmed before this call began
    */
   private void attempt(boolean current) {
-    Draft draft = new Draft(host, actor, chance.nextLong());
+    Draft draft = new Draft(host, context, chance.nextLong());
     StoredRecord earlier = draft.snapshot().record(receipt);
     if (content != null) {
       Payload stated = draft.content().seal("content " + content);
@@ -155,29 +155,24 @@ public final class TransactCall {
 
   /** A failure of the function counts only if its snapshot was not out of date. */
   private void failed(Draft draft, Throwable failure, boolean current) {
-    Runnable judge =
-        () -> {
-          if (current || host.known().revision() == draft.snapshot().revision()) {
-            thrown = failure;
-            result.completeExceptionally(failure);
-          } else {
-            attempt(true);
-          }
-        };
     if (current) {
-      judge.run();
-    } else {
-      host.state()
-          .caughtUp()
-          .whenComplete(
-              (done, unavailable) -> {
-                if (unavailable == null) {
-                  offLoop(judge);
-                } else {
-                  result.completeExceptionally(Waiting.cause(unavailable));
-                }
-              });
+      fail(failure);
+      return;
     }
+    host.admit(context, tx -> tx.size() == 0 && tx.revision() - 1 == draft.snapshot().revision())
+        .whenComplete(
+            (unchanged, unavailable) -> {
+              if (unavailable != null) {
+                result.completeExceptionally(Waiting.cause(unavailable));
+              } else {
+                offLoop(unchanged ? () -> fail(failure) : () -> attempt(true));
+              }
+            });
+  }
+
+  private void fail(Throwable failure) {
+    thrown = failure;
+    result.completeExceptionally(failure);
   }
 
   private void commit(UpdateCall call, Draft draft, Payload fingerprint) {
@@ -186,7 +181,9 @@ public final class TransactCall {
         .whenComplete(
             (outcome, failure) -> {
               Throwable cause = failure == null ? null : Waiting.cause(failure);
-              if (cause instanceof UnavailableException && !isLate() && !result.isDone()) {
+              if (cause instanceof UnavailableException
+                  && !context.isExpired()
+                  && !result.isDone()) {
                 host.watches()
                     .loop()
                     .schedule(PAUSE, () -> offLoop(() -> commit(call, draft, fingerprint)));
@@ -196,8 +193,8 @@ public final class TransactCall {
               if (cause != null) {
                 result.completeExceptionally(cause);
               } else if (outcome.revision() != 0) {
-                guarded(() -> result.complete(revision(outcome)));
-              } else if (++conflicts > LEAST_RETRIES && isLate()) {
+                result.complete(outcome.revision());
+              } else if (!context.mayRetry(++conflicts)) {
                 result.completeExceptionally(contended());
               } else {
                 offLoop(() -> attempt(false));
@@ -218,12 +215,6 @@ public final class TransactCall {
     return new Outcome(tx.revision(), premises);
   }
 
-  /** A follower cannot know beforehand which revision the leader gives to its write. */
-  private long revision(Outcome outcome) {
-    StoredRecord stored = host.whole().known().record(receipt);
-    return stored == null ? outcome.revision() : stored.meta().version();
-  }
-
   private long repeated(StoredRecord earlier, Payload fingerprint) {
     if (!earlier.value().equals(fingerprint)) {
       throw new ConflictException(
@@ -238,16 +229,12 @@ public final class TransactCall {
     return earlier.meta().version();
   }
 
-  private boolean isLate() {
-    return host.options().time().now().isAfter(deadline);
-  }
-
   private UnavailableException contended() {
     return new UnavailableException(
         "what transaction "
             + requestId
             + " reads was changed before each of its commits for "
-            + LIMIT.toSeconds()
+            + RequestContext.TIMEOUT.toSeconds()
             + " s; nothing was changed. Read less, or try again");
   }
 

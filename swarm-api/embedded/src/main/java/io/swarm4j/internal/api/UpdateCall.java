@@ -1,7 +1,6 @@
 package io.swarm4j.internal.api;
 
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.store.Actor;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -61,15 +60,14 @@ public final class UpdateCall {
     CompletableFuture<Boolean> gate = new Guarded<>();
     call.deferred.add(gate);
     return gate.thenCompose(
-        Actor.keep(
-            stored -> {
-              if (!stored) {
-                throw new ConflictException(
-                    "the request was not sent: it comes from an update function whose result was"
-                        + " not stored");
-              }
-              return request.get();
-            }));
+        stored -> {
+          if (!stored) {
+            throw new ConflictException(
+                "the request was not sent: it comes from an update function whose result was"
+                    + " not stored");
+          }
+          return request.get();
+        });
   }
 
   /** The same stage, for which an update function cannot wait. */

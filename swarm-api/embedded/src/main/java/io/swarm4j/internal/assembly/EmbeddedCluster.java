@@ -12,6 +12,7 @@ import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
@@ -46,7 +47,6 @@ import io.swarm4j.network.dataplane.LoopbackHome;
 import io.swarm4j.network.dataplane.LoopbackLease;
 import io.swarm4j.network.internal.BackendRelays;
 import io.swarm4j.orchestrator.Reconciler;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.ReplicatedLog;
@@ -54,8 +54,8 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -388,23 +388,27 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         : (node.hostname() + " " + node.trouble()).strip();
   }
 
+  <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+    return submit(host.context(), request);
+  }
+
   /** Hands a request to the leader; between two leaders it waits for the next one. */
   @Override
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     if (closed) {
       return CompletableFuture.failedFuture(new UnavailableException(Host.CLOSED));
     }
     if (!members.isBetweenLeaders()) {
-      return manager().control().submit(request);
+      return context.submitTo(manager().control(), request);
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     host.watches().untilClosed(led);
-    awaitLeader(led, options.time().now().plus(LEADERLESS));
-    return led.thenCompose(Actor.keep(done -> manager().control().submit(request)));
+    awaitLeader(led, MonotonicTime.now(options.time()).plus(LEADERLESS));
+    return led.thenCompose(done -> context.submitTo(manager().control(), request));
   }
 
-  private void awaitLeader(CompletableFuture<@Nullable Void> led, Instant deadline) {
-    if (!members.isBetweenLeaders() || options.time().now().isAfter(deadline)) {
+  private void awaitLeader(CompletableFuture<@Nullable Void> led, MonotonicTime deadline) {
+    if (!members.isBetweenLeaders() || MonotonicTime.now(options.time()).isAfter(deadline)) {
       led.complete(null);
     } else {
       agentLoop.schedule(LOOK, () -> awaitLeader(led, deadline));

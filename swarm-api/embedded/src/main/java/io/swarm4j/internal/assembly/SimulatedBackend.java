@@ -3,6 +3,7 @@ package io.swarm4j.internal.assembly;
 import io.swarm4j.NodeOptions;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
@@ -14,6 +15,7 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.sim.SimulatedCluster;
+import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Transaction;
@@ -63,8 +65,8 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   }
 
   @Override
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return cluster.submit(request);
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    return Actor.as(context.actor(), () -> cluster.submit(request));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.swarm4j.SwarmTransaction;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.EngineOptions;
@@ -53,8 +54,8 @@ public final class StoryPlatform implements SimulatedPlatform {
   /** Reads the manager's own replica and writes through its forwarder, as a node does. */
   private record Backend(Manager manager, Forwarder forwarder) implements StateAccess, NodeAccess {
     @Override
-    public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-      return forwarder.submit(request);
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return forwarder.submit(context, request);
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.Quota;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
@@ -40,7 +41,8 @@ import org.junit.jupiter.api.Test;
 /** A leader that is written to, and requests that other managers ran on the state before. */
 class ForwardedWritesTest {
   private final VirtualTime time = new VirtualTime(11);
-  private final ForwardedWrites forwarded = new ForwardedWrites(Readmission::holds);
+  private final AppliedRequestIds applied = new AppliedRequestIds();
+  private final ForwardedWrites forwarded = new ForwardedWrites(Readmission::holds, applied);
   private final Manager leader =
       new Manager(
           time.newLoop("leader"),
@@ -52,6 +54,7 @@ class ForwardedWritesTest {
 
   @BeforeEach
   void start() {
+    leader.store().onCommit(applied::committed);
     leader.open();
     time.settle();
   }
@@ -115,8 +118,9 @@ class ForwardedWritesTest {
   }
 
   private Write transactionOn(View base, Consumer<Transaction> work, Premise.Key... reads) {
-    Premise.Stated stated = () -> Stream.of(reads).map(key -> key.asIn(base)).toList();
-    return requestOn(base, work).stating(stated);
+    Write write = requestOn(base, work);
+    List<Premise> premises = Stream.of(reads).map(key -> key.asIn(base)).toList();
+    return new Write(write.base(), write.changes(), write.expected(), write.number(), premises);
   }
 
   @Test
@@ -176,6 +180,43 @@ class ForwardedWritesTest {
         .containsEntry("count", "20");
     assertThat(Objects.requireNonNull(view().serviceNamed("busy")).spec().labels())
         .containsEntry("count", "20");
+  }
+
+  @Test
+  void aServiceIsNotChangedAloneIfTheRestOfItsStackHasChanged() {
+    Map<String, String> ofShop = Map.of(Quota.NAMESPACE, "shop");
+    write(create(ServiceSpec.of("web", "idle").withLabels(ofShop)));
+    write(create(ServiceSpec.of("db", "idle").withLabels(ofShop)));
+    View base = view();
+    write(change("db", spec -> spec.withReplicas(0)));
+
+    assertThat(isCommitted(requestOn(base, change("web", spec -> spec.withReplicas(2))))).isFalse();
+
+    base = view();
+    write(create(ServiceSpec.of("other", "idle")));
+    assertThat(isCommitted(requestOn(base, change("web", spec -> spec.withReplicas(2))))).isTrue();
+  }
+
+  @Test
+  void aSecretIsNotRotatedPastAServiceThatHasComeToUseIt() {
+    write(secret("key", 1));
+    View base = view();
+    write(create(ServiceSpec.of("web", "idle").withSecret("key")));
+
+    assertThat(isCommitted(requestOn(base, secret("key", 2)))).isFalse();
+  }
+
+  @Test
+  void aRequestThatArrivesAgainGetsTheSameAnswer() {
+    Write first = requestOn(view(), create(ServiceSpec.of("web", "idle")));
+    Write second = requestOn(view(), create(ServiceSpec.of("web", "idle")));
+    assertThat(isCommitted(first)).isTrue();
+    assertThat(isCommitted(second)).isFalse();
+    write(tx -> tx.put(Objects.requireNonNull(tx.serviceNamed("web")).withRemoved(tx.now())));
+
+    assertThat(isCommitted(first)).isTrue();
+    assertThat(isCommitted(second)).isFalse();
+    assertThat(view().serviceNamed("web")).isNull();
   }
 
   @Test
@@ -241,7 +282,9 @@ class ForwardedWritesTest {
     assertThat(isCommitted(request)).isTrue();
     write(tx -> tx.delete(Objects.requireNonNull(tx.secretNamed("key")).id()));
 
-    assertThat(isCommitted(request)).isFalse();
+    assertThat(isCommitted(request)).as("the first answer").isTrue();
+    Write forgotten = new Write(request.base(), request.changes(), request.expected(), ++requests);
+    assertThat(isCommitted(forgotten)).isFalse();
 
     assertThat(view().secrets()).isEmpty();
   }

@@ -4,7 +4,9 @@ import io.swarm4j.engine.http.Query;
 import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.store.Actor;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * An HTTP request that was matched to its route.
@@ -12,9 +14,21 @@ import java.util.Map;
  * @param request the request
  * @param version the version that the client speaks
  * @param variables parts of the path by the names that the route gives them
+ * @param caller on whose behalf it is made; empty for the program itself
  */
-public record Call(Request request, ApiVersion version, Map<String, String> variables) {
+public record Call(
+    Request request, ApiVersion version, Map<String, String> variables, String caller) {
   private static final String VERSION = "version";
+
+  /** The same call with a changed request. */
+  public Call with(Request changed) {
+    return new Call(changed, version, variables, caller);
+  }
+
+  /** Asks the swarm in the caller's name, on whichever thread a handler has continued. */
+  public <T> T asCaller(Supplier<T> work) {
+    return Actor.as(caller, work);
+  }
 
   public String variable(String name) {
     String value = variables.get(name);

@@ -141,11 +141,12 @@ public final class Endpoint implements AutoCloseable {
    */
   public CompletionStage<Response> answer(Request request, Permission granted) {
     events.prepare(); // so that what this request changes can be asked for later
+    String caller = Actor.current();
     ApiVersion version = ApiVersion.of(request);
     if (version == null) {
       return access
           .newest()
-          .thenCompose(Actor.keep(newest -> routes.answer(request, newest.asImplied(), granted)));
+          .thenCompose(newest -> routes.answer(request, newest.asImplied(), granted, caller));
     }
     Request plain = request.withoutFirstSegment();
     if (plain.segments().equals(List.of("_ping"))) { // whether all who answer know that version
@@ -154,11 +155,11 @@ public final class Endpoint implements AutoCloseable {
           .thenCompose(
               newest -> {
                 checkSpoken(version, newest);
-                return routes.answer(plain, version, granted);
+                return routes.answer(plain, version, granted, caller);
               });
     }
     checkSpoken(version, ApiVersion.NEWEST);
-    return routes.answer(plain, version, granted);
+    return routes.answer(plain, version, granted, caller);
   }
 
   private static void checkSpoken(ApiVersion version, ApiVersion newest) {

@@ -96,14 +96,16 @@ public final class Routes {
    *
    * @param granted the most that the caller may do; 403 if the route needs more
    */
-  public CompletionStage<Response> answer(Request request, ApiVersion version, Permission granted) {
+  public CompletionStage<Response> answer(
+      Request request, ApiVersion version, Permission granted, String caller) {
     boolean pathKnown = false;
     for (Route route : routes) {
       Map<String, String> variables = route.match(request);
       if (variables != null) {
         if (route.method().equals(request.method())) {
           route.permission().require(granted, request);
-          return route.handler().apply(new Call(request, version, variables));
+          Call call = new Call(request, version, variables, caller);
+          return call.asCaller(() -> route.handler().apply(call));
         }
         pathKnown = true;
       }

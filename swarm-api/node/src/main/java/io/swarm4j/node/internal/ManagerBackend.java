@@ -4,6 +4,7 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Host;
@@ -70,8 +71,8 @@ record ManagerBackend(
   }
 
   @Override
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return forwarder.submit(request);
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    return forwarder.submit(context, request);
   }
 
   /** The commands of other nodes are not known here. */

@@ -6,6 +6,7 @@ import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.assembly.internal.ManagerRoster;
+import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
@@ -27,7 +28,6 @@ import io.swarm4j.network.dataplane.Neighbours;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.node.internal.forwarding.GrpcLeaderLink;
 import io.swarm4j.node.internal.forwarding.LeaderStreams;
-import io.swarm4j.node.internal.forwarding.ReadBarrier;
 import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
@@ -325,7 +325,8 @@ public final class ManagerPart implements AutoCloseable {
     return new ManagerBackend(
         this,
         runtime,
-        assembly.forwardOver(new GrpcLeaderLink(calls), settings.time().newChance()),
+        assembly.forwardOver(
+            new GrpcLeaderLink(calls), this::caughtUp, settings.time().newChance()),
         new LeaderStreams(client, this::leader),
         new AuditCalls(client, self, () -> audit.part(settings.hostname())),
         connected,

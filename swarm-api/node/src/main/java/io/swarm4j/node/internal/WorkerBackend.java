@@ -3,6 +3,7 @@ package io.swarm4j.node.internal;
 import io.swarm4j.Diagnosis;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
@@ -43,7 +44,7 @@ record WorkerBackend(
   }
 
   @Override
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     return CompletableFuture.failedFuture(noManager());
   }
 

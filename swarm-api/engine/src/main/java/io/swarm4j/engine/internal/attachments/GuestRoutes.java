@@ -19,7 +19,6 @@ import io.swarm4j.network.NetworkLookup;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,7 +98,7 @@ public final class GuestRoutes {
       if (call.version().isAtLeast(1, 44) && engine.newestHeard().isAtLeast(1, 44)) {
         known = withLinkAddressOnce(known);
       }
-      answer = engine.answer(new Call(with(call.request(), known), call.version(), Map.of()));
+      answer = engine.answer(call.with(with(call.request(), known)));
     } catch (RuntimeException failed) {
       seat.detach(service);
       throw failed;

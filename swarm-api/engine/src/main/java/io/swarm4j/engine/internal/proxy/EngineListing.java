@@ -24,7 +24,7 @@ public final class EngineListing {
   public static CompletionStage<ArrayNode> list(LocalEngine engine, Call call, boolean tasks) {
     long limit = call.count("limit");
     return engine
-        .list(new Call(withoutIsTask(call.request(), limit), call.version(), call.variables()))
+        .list(call.with(withoutIsTask(call.request(), limit)))
         .thenApply(
             all -> {
               ArrayNode found = Json.array();

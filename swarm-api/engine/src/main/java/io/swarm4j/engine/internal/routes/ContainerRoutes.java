@@ -90,8 +90,7 @@ public final class ContainerRoutes {
     // The engine does not know all ports of tasks.
     List<PortFilter> wanted =
         filters.get("publish").stream().map(ports -> PortFilter.parse("publish", ports)).toList();
-    Call known =
-        new Call(names.forEngine(withoutPublish(call.request())), call.version(), call.variables());
+    Call known = call.with(names.forEngine(withoutPublish(call.request())));
     return (filters.has(EngineListing.IS_TASK)
             ? EngineListing.list(engine, known, filters.truth(EngineListing.IS_TASK, true))
             : engine.list(known))

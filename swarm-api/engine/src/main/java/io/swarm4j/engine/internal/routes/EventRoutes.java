@@ -102,10 +102,7 @@ public final class EventRoutes {
     } else {
       Request asked = NetworkNames.of(access).forEngine(call.request());
       engine
-          .events(
-              new Call(asked, call.version(), call.variables()),
-              line -> NetworkNames.eventForClients(line, access),
-              sink)
+          .events(call.with(asked), line -> NetworkNames.eventForClients(line, access), sink)
           .whenComplete((told, silent) -> ended.run());
     }
   }

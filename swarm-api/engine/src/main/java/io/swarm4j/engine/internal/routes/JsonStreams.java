@@ -61,9 +61,7 @@ final class JsonStreams {
       }
       // An engine that takes part has to answer with its report alone.
       return route
-          .apply(
-              new Call(
-                  call.request().withParameter("stream", null), call.version(), call.variables()))
+          .apply(call.with(call.request().withParameter("stream", null)))
           .thenApply(
               answer ->
                   answer instanceof Response.Whole report && report.status() == 200

@@ -31,7 +31,6 @@ import io.swarm4j.model.NotFoundException;
 import io.swarm4j.network.NetworkLookup;
 import io.swarm4j.network.ipam.Holdings;
 import io.swarm4j.network.ipam.PoolUsage;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.View;
 import java.time.Instant;
 import java.util.List;
@@ -230,10 +229,9 @@ public final class NetworkRoutes {
             : LocalEngine.orIfSilent(engine.read(sparingOurs(call)), Json.object());
     return theirs
         .thenCompose(
-            Actor.keep(
-                answer ->
-                    removeUnused(swarm, network -> isWanted(network, filters, before))
-                        .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours))))
+            answer ->
+                removeUnused(call, swarm, network -> isWanted(network, filters, before))
+                    .thenApply(ours -> Json.append(answer, "NetworksDeleted", ours)))
         .thenApply(Answers::json);
   }
 
@@ -244,10 +242,7 @@ public final class NetworkRoutes {
   private static Call sparingOurs(Call call) {
     Map<String, Set<String>> filters = FilterJson.read(call.query().get("filters", ""));
     filters.putIfAbsent("label!", Set.of(KernelDocker.NETWORK_LABEL));
-    return new Call(
-        call.request().withParameter("filters", FilterJson.write(filters)),
-        call.version(),
-        call.variables());
+    return call.with(call.request().withParameter("filters", FilterJson.write(filters)));
   }
 
   private static @Nullable Instant before(Filters filters, Instant now) {
@@ -266,14 +261,16 @@ public final class NetworkRoutes {
   }
 
   private static CompletionStage<ArrayNode> removeUnused(
-      @Nullable Swarm swarm, Predicate<Network> wanted) {
+      Call call, @Nullable Swarm swarm, Predicate<Network> wanted) {
     CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
     if (swarm == null) {
       return removed;
     }
     for (Network network : swarm.networks().list()) {
       if (wanted.test(network)) {
-        removed = removed.thenCompose(Actor.keep(names -> removeIfUnused(swarm, network, names)));
+        removed =
+            removed.thenCompose(
+                names -> call.asCaller(() -> removeIfUnused(swarm, network, names)));
       }
     }
     return removed;

@@ -19,7 +19,6 @@ import io.swarm4j.engine.internal.proxy.LocalEngine;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.store.Actor;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.List;
 import java.util.Map;
@@ -179,17 +178,17 @@ public final class VolumeRoutes {
     }
     return removeOwn(call)
         .thenCompose(
-            Actor.keep(
-                answer -> {
-                  if (answer.status() != 204 && answer.status() != 404) {
-                    return CompletableFuture.completedFuture(answer);
-                  }
-                  io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
-                  if (answer.status() == 404 && meant == null && !call.query().flag("force")) {
-                    throw missing(name);
-                  }
-                  return stored.release(meant).thenApply(released -> Answers.noContent());
-                }));
+            answer -> {
+              if (answer.status() != 204 && answer.status() != 404) {
+                return CompletableFuture.completedFuture(answer);
+              }
+              io.swarm4j.model.Volume meant = answer.status() == 204 ? here : stored.find(name);
+              if (answer.status() == 404 && meant == null && !call.query().flag("force")) {
+                throw missing(name);
+              }
+              return call.asCaller(() -> stored.release(meant))
+                  .thenApply(released -> Answers.noContent());
+            });
   }
 
   /** Answers 404 if this node has none, also to a call with force. */
@@ -199,8 +198,7 @@ public final class VolumeRoutes {
     if (engine == null) {
       return volumes().remove(name).thenApply(removed -> Response.empty(removed ? 204 : 404));
     }
-    return engine.answer(
-        new Call(call.request().withParameter("force", null), call.version(), call.variables()));
+    return engine.answer(call.with(call.request().withParameter("force", null)));
   }
 
   private static ApiException missing(String name) {
@@ -222,7 +220,9 @@ public final class VolumeRoutes {
               CompletionStage<ArrayNode> removed = CompletableFuture.completedFuture(Json.array());
               for (Volume each : found) {
                 if (!used.contains(each.name())) {
-                  removed = removed.thenCompose(names -> removeIfUnused(each.name(), names));
+                  removed =
+                      removed.thenCompose(
+                          names -> call.asCaller(() -> removeIfUnused(each.name(), names)));
                 }
               }
               return removed;

@@ -4,6 +4,7 @@ import io.swarm4j.Diagnosis;
 import io.swarm4j.PortProblem;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.internal.Closeables;
@@ -21,7 +22,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.dataplane.TrafficCounts;
-import io.swarm4j.store.Actor;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -96,7 +96,7 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
 
   private <T> CompletionStage<T> withHost(Function<Host, CompletionStage<T>> call) {
     Host host = present;
-    return host != null ? call.apply(host) : awaitHost().thenCompose(Actor.keep(call));
+    return host != null ? call.apply(host) : awaitHost().thenCompose(call);
   }
 
   private synchronized CompletionStage<Host> awaitHost() {
@@ -142,8 +142,8 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   }
 
   @Override
-  public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return withHost(host -> host.state().submit(request));
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    return withHost(host -> host.state().submit(context, request));
   }
 
   @Override

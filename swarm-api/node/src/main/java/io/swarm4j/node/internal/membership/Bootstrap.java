@@ -96,6 +96,7 @@ public record Bootstrap(NodeSettings settings, Authority authority, NodeCredenti
     host.join(
         host.state()
             .submit(
+                host.context(),
                 tx -> {
                   plan.bootstrap(
                       tx, part.manager().control().ids(), ClusterApi.locked(cluster, true));

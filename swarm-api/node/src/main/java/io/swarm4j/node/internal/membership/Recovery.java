@@ -127,6 +127,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
     host.join(
         host.state()
             .submit(
+                host.context(),
                 tx -> {
                   others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
                       .forEach(node -> remove(tx, node));

@@ -5,8 +5,8 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.internal.rpc.ManagerClient.Refusal;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -61,7 +61,7 @@ public final class LeaderCalls implements AutoCloseable {
    *     if none was found in time or this node is closed
    */
   public <Q, A> CompletionStage<A> call(MethodDescriptor<Q, A> method, Q request, Duration limit) {
-    Attempt<Q, A> attempt = new Attempt<>(method, request, loop.now().plus(limit));
+    Attempt<Q, A> attempt = new Attempt<>(method, request, MonotonicTime.now(loop).plus(limit));
     underWay.add(attempt.answer);
     attempt.answer.whenComplete((value, failure) -> underWay.remove(attempt.answer));
     if (closed) {
@@ -110,7 +110,7 @@ public final class LeaderCalls implements AutoCloseable {
   private final class Attempt<Q, A> {
     private final MethodDescriptor<Q, A> method;
     private final Q request;
-    private final Instant deadline;
+    private final MonotonicTime deadline;
     private final CompletableFuture<A> answer = new CompletableFuture<>();
     private final ArrayDeque<HostPort> next = new ArrayDeque<>();
     private final Set<HostPort> tried = new LinkedHashSet<>();
@@ -122,7 +122,7 @@ public final class LeaderCalls implements AutoCloseable {
     /** Whether a manager was asked in this round that may answer later. */
     private boolean hope;
 
-    Attempt(MethodDescriptor<Q, A> method, Q request, Instant deadline) {
+    Attempt(MethodDescriptor<Q, A> method, Q request, MonotonicTime deadline) {
       this.method = method;
       this.request = request;
       this.deadline = deadline;
@@ -197,7 +197,7 @@ public final class LeaderCalls implements AutoCloseable {
 
     private void pauseOrGiveUp() {
       boolean hopeless = last != null && !hope;
-      if (hopeless || !loop.now().plus(pause).isBefore(deadline)) {
+      if (hopeless || !MonotonicTime.now(loop).plus(pause).isBefore(deadline)) {
         answer.completeExceptionally(
             last == null ? new UnavailableException("no manager is known") : last.toException());
         return;

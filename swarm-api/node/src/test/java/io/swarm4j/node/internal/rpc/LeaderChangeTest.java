@@ -2,10 +2,10 @@ package io.swarm4j.node.internal.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.UnavailableException;
-import io.swarm4j.node.internal.forwarding.ReadBarrier;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.State;

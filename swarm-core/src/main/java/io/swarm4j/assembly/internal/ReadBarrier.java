@@ -1,10 +1,9 @@
-package io.swarm4j.node.internal.forwarding;
+package io.swarm4j.assembly.internal;
 
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -69,11 +68,11 @@ public final class ReadBarrier implements AutoCloseable {
       asking = round != null;
     }
     if (round != null) {
-      ask(round, manager.loop().now().plus(LIMIT));
+      ask(round, MonotonicTime.now(manager.loop()).plus(LIMIT));
     }
   }
 
-  private void ask(CompletableFuture<Void> round, Instant deadline) {
+  private void ask(CompletableFuture<Void> round, MonotonicTime deadline) {
     barrier
         .get()
         .whenComplete(
@@ -82,15 +81,15 @@ public final class ReadBarrier implements AutoCloseable {
   }
 
   private void answered(
-      CompletableFuture<Void> round, Instant deadline, @Nullable Throwable failure) {
+      CompletableFuture<Void> round, MonotonicTime deadline, @Nullable Throwable failure) {
     UnavailableException broken = manager.store().failure().orElse(null);
     if (failure == null) {
       round.complete(null);
     } else if (broken != null) {
       round.completeExceptionally(
           new UnavailableException(String.valueOf(broken.getMessage()), broken));
-    } else if (manager.loop().now().isAfter(deadline)) {
-      round.completeExceptionally(Waiting.cause(failure));
+    } else if (MonotonicTime.now(manager.loop()).isAfter(deadline)) {
+      round.completeExceptionally(Forwarder.cause(failure));
     } else {
       Runnable retry = () -> ask(round, deadline);
       pausing = retry;
