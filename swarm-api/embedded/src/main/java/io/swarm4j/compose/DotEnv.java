@@ -18,6 +18,10 @@ final class DotEnv {
   private static final String ESCAPES = "abfnrtv\"\\$";
 
   private static final String ESCAPED = "\007\b\f\n\r\t\013\"\\$";
+
+  /** Those that version 0.2.0 did not know. */
+  private static final String NEW_ESCAPES = "abfv";
+
   private static final Pattern OCTAL = Pattern.compile("0([0-3][0-7]{2})");
 
   private final String text;
@@ -120,6 +124,12 @@ final class DotEnv {
               + " comment");
       return "";
     }
+    if (value.startsWith("#")) {
+      warnings.accept(
+          line,
+          "the value begins with #, which version 0.2.0 took for a comment; put the value in quotes,"
+              + " or write \"\" before the comment");
+    }
     int comment = value.indexOf(" #");
     String written = TextFile.strip(comment < 0 ? value : value.substring(0, comment));
     return expand(TextFile.requireValid(written, line), line);
@@ -131,6 +141,17 @@ final class DotEnv {
     while (end < text.length() && text.charAt(end) != quote) {
       end += text.charAt(end) == '\\' ? 2 : 1;
     }
+    int first = text.indexOf(quote, at + 1);
+    if (quote == '\'' && first >= 0 && first < end && endsTheLine(first)) {
+      // Version 0.2.0 ended the value here, and still does so where docker compose would fail.
+      end = end < text.length() && endsTheLine(end) ? end : first;
+      warnings.accept(
+          line,
+          (end == first
+                  ? "the value ends with a backslash, but docker compose takes \\' for a quote within it"
+                  : "\\' is a quote within the value, but version 0.2.0 took it for its end")
+              + "; use double quotes, and write \\\\ for each backslash");
+    }
     if (end >= text.length()) {
       throw new IllegalArgumentException(
           "line "
@@ -141,8 +162,7 @@ final class DotEnv {
     }
     String written = TextFile.requireValid(text.substring(at + 1, end), line);
     at = end + 1;
-    String rest = TextFile.strip(text.substring(at, lineEnd()));
-    if (!rest.isEmpty() && !rest.startsWith("#")) {
+    if (!endsTheLine(end)) {
       throw new IllegalArgumentException(
           "line "
               + line()
@@ -151,11 +171,19 @@ final class DotEnv {
               + "; quote the whole value");
     }
     at = lineEnd();
-    return quote == '\'' ? written.replace("\\'", "'") : expand(unescape(written), line);
+    return quote == '\'' ? written.replace("\\'", "'") : expand(unescape(written, line), line);
+  }
+
+  /** Whether only blanks or a comment follow the quote at an index. */
+  private boolean endsTheLine(int quote) {
+    int end = text.indexOf('\n', quote);
+    String rest = TextFile.strip(text.substring(quote + 1, end < 0 ? text.length() : end));
+    return rest.isEmpty() || rest.startsWith("#");
   }
 
   /** Replaces the escapes of a value in double quotes; a dollar sign is escaped for expansion. */
-  private static String unescape(String written) {
+  private String unescape(String written, int line) {
+    boolean hasNewEscape = false;
     StringBuilder value = new StringBuilder();
     Matcher octal = OCTAL.matcher(written);
     for (int i = 0; i < written.length(); i++) {
@@ -163,13 +191,21 @@ final class DotEnv {
       int escape = c == '\\' ? ESCAPES.indexOf(written.charAt(i + 1)) : -1;
       if (escape >= 0) {
         value.append(ESCAPED.charAt(escape) == '$' ? "$" : "").append(ESCAPED.charAt(escape));
+        hasNewEscape |= NEW_ESCAPES.indexOf(ESCAPES.charAt(escape)) >= 0;
         i++;
       } else if (c == '\\' && octal.region(i + 1, written.length()).lookingAt()) {
         value.append((char) Integer.parseInt(octal.group(1), 8));
+        hasNewEscape = true;
         i = octal.end() - 1;
       } else {
         value.append(c);
       }
+    }
+    if (hasNewEscape) {
+      warnings.accept(
+          line,
+          "the value has one of the escapes \\a, \\b, \\f, \\v and \\0NNN, which version 0.2.0 kept as"
+              + " they are; if a backslash is meant, as in a path, write \\\\");
     }
     return value.toString();
   }

@@ -31,13 +31,10 @@ class DotEnvTest {
         "plain ~ plain",
         "  a b   # remark ~ a b",
         "a#b ~ a#b",
-        "#ff0000 ~ #ff0000",
-        "#ff0000 # red ~ #ff0000",
         "'Ann\\'s' # shop ~ Ann's",
         "'a\\\\' ~ a\\\\",
         "'a\\\\\\'b' ~ a\\\\'b",
         "\"a\\\\\" ~ a\\",
-        "\"a\\0101\\'\" ~ aA\\'",
         "$CITY.$ZONE ~ Graz.at",
         "http://${CITY}/${PORT:-80} ~ http://Graz/80",
         "\"${CITY} \\\"x\\\" \\$CITY\" # remark ~ Graz \"x\" $CITY",
@@ -51,9 +48,38 @@ class DotEnvTest {
     assertThat(warnings).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '~',
+      quoteCharacter = '`',
+      value = {
+        "#ff0000 ~ #ff0000",
+        "#ff0000 # red ~ #ff0000",
+        "\"a\\0101\\'\" ~ aA\\'",
+        " #none ~ #none",
+        "\"C:\\app\\bin\" ~ C:\007pp\bin",
+        "\"a\\fb\\vc\" ~ a\fb\013c"
+      })
+  void aValueThatAnEarlierVersionReadOtherwiseHasAWarning(String written, String expected) {
+    assertThat(value(written)).isEqualTo(expected);
+    assertThat(warnings).singleElement().asString().startsWith("2: ").contains("0.2.0");
+  }
+
+  @Test
+  void aBackslashEndsAValueInSingleQuotesWhereTheFileCannotBeReadOtherwise() {
+    assertThat(read("A='C:\\data\\' # here\nB='x'\nC='D:\\'\n", Map.of()))
+        .isEqualTo(Map.of("A", "C:\\data\\", "B", "x", "C", "D:\\"));
+    assertThat(read("\nA='the dogs\\'\nbowl'\n", Map.of())).containsEntry("A", "the dogs'\nbowl");
+    assertThat(warnings)
+        .satisfiesExactly(
+            first -> assertThat(first).startsWith("1: the value ends with a backslash"),
+            second -> assertThat(second).startsWith("3: the value ends with a backslash"),
+            third -> assertThat(third).startsWith("2: \\' is a quote within the value"));
+  }
+
   @Test
   void aCommentInPlaceOfAValueLeavesItEmptyWithAWarning() {
-    assertThat(read("A= # fill in\nB = #ff0000\n", Map.of()))
+    assertThat(read("A= # fill in\nB = '#ff0000'\n", Map.of()))
         .isEqualTo(Map.of("A", "", "B", "#ff0000"));
     assertThat(warnings).singleElement().asString().startsWith("1: the value is empty");
   }
