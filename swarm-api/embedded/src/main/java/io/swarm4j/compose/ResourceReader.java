@@ -27,8 +27,15 @@ final class ResourceReader {
     ResourceRequirements plain = read(deploy);
     long memory = plain.limits() == null ? 0 : plain.limits().memoryBytes();
     return plain.withSwap(
-        service.map("memswap_limit", value -> value.parse(text -> swapBytes(text, memory))),
-        service.map("mem_swappiness", value -> value.within(0, 100)));
+        service.map("memswap_limit", value -> value.parseOrDrop(text -> swapBytes(text, memory))),
+        service.map("mem_swappiness", value -> value.parseOrDrop(ResourceReader::swappiness)));
+  }
+
+  private static int swappiness(String text) {
+    if (!text.matches("0*(100|\\d?\\d)(\\.0*)?")) {
+      throw new IllegalArgumentException("is refused; write 0 to 100");
+    }
+    return (int) Double.parseDouble(text);
   }
 
   /** In a compose file the limit counts memory and swap space together, and 0 means none is set. */

@@ -181,6 +181,14 @@ class DeployReaderTest {
   }
 
   @Test
+  void swapSettingsThatCannotTakeEffectAreDroppedWithAWarning() {
+    assertThat(Yml.webWarnings("mem_limit: 512m, memswap_limit: 1g, mem_swappiness: -1"))
+        .hasSize(3)
+        .anyMatch(warning -> warning.contains("dropped: '1g' needs a memory limit"))
+        .anyMatch(warning -> warning.contains("dropped: '-1' is refused; write 0 to 100"));
+  }
+
+  @Test
   void malformedResourcesAndConstraintsAreRefused() {
     assertThat(
             webFaults(
