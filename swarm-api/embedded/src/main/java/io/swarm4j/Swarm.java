@@ -632,7 +632,7 @@ public final class Swarm implements AutoCloseable {
 
     /**
      * Where the state is kept, encrypted; by default only in memory. Several managers have a folder
-     * each, and replicate their log by Raft. A directory that has files but no swarm is refused.
+     * each, and replicate their log by Raft. Other files in the directory are left alone.
      */
     public Builder dataDirectory(Path directory) {
       dataDirectory = directory;

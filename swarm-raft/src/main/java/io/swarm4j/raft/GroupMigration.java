@@ -49,7 +49,7 @@ final class GroupMigration {
     }
     try (Stream<Path> folders = Files.list(directory)) {
       for (Path folder : folders.filter(Files::isDirectory).toList()) {
-        if (FileTrees.name(folder).endsWith(SUPERSEDED)) {
+        if (FileTrees.name(folder).endsWith(SUPERSEDED) || !isOfAManager(folder)) {
           continue;
         }
         MemberFile.read(folder)
@@ -61,6 +61,13 @@ final class GroupMigration {
           directory + " cannot be read: " + FileErrors.reason(failed, directory), failed);
     }
     return found;
+  }
+
+  /** The directory can also have folders of the application, even with a file named member. */
+  private static boolean isOfAManager(Path folder) throws IOException {
+    return KeyVault.isIn(folder)
+        || (Files.isReadable(folder)
+            && FileTrees.list(folder).stream().anyMatch(LogFiles::isGroupWithVotes));
   }
 
   /** Whether a manager was stopped before it first began: it has keys, but no log. */

@@ -72,6 +72,11 @@ record LogFiles(
     return files;
   }
 
+  /** Whether Ratis has begun to use a folder for a group. */
+  static boolean isGroupWithVotes(Path folder) {
+    return Files.exists(folder.resolve(ENTRIES).resolve(VOTES));
+  }
+
   /** Whether a group's folder has more than what Ratis writes before its first vote or entry. */
   static boolean holdsData(Path group) throws IOException {
     for (Path part : FileTrees.list(group)) {

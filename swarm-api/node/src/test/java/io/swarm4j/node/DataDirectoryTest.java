@@ -16,22 +16,35 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** No kind of data directory is taken for empty unless it is. */
+/** No kind of data directory is taken for new if it has state; files of others are no obstacle. */
 @Tag("slow")
 @Timeout(120)
 class DataDirectoryTest {
+  private static final String[] OF_THE_APPLICATION = {
+    "shop.properties",
+    "snapshot-2026.json",
+    "member",
+    "logs/segment-1.log",
+    "pages/member",
+    "users/member/ann.json",
+    "uploads/3f298cbe-3c1f-3164-4143-78ac70ce1b12/current/photo.jpg"
+  };
+
+  private final List<String> members = TestCluster.freeAddresses(1);
   @TempDir Path directory;
 
   enum Kind {
     ONE_MANAGER,
     THREE_MANAGERS,
-    NODE
+    NODE,
+    MEMBER
   }
 
   private void open(Kind kind, Consumer<Swarm> work) {
@@ -41,6 +54,16 @@ class DataDirectoryTest {
           node.init();
         }
         work.accept(node.swarm());
+      }
+    } else if (kind == Kind.MEMBER) {
+      try (SwarmNode member =
+          SwarmNode.builder(directory)
+              .listen(members.get(0))
+              .members(members)
+              .secret("the secret of this one member")
+              .start()) {
+        member.whenMember().toCompletableFuture().join();
+        work.accept(member.swarm());
       }
     } else {
       int managers = kind == Kind.ONE_MANAGER ? 1 : 3;
@@ -75,11 +98,46 @@ class DataDirectoryTest {
     assertThat(files()).isEqualTo(before);
   }
 
+  private void assertFilesOfTheApplicationAreKept() {
+    for (String file : OF_THE_APPLICATION) {
+      assertThat(directory.resolve(file)).hasContent("something");
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
-  void filesThatAreNotUnderstoodAreRefused(Kind kind) throws IOException {
-    add("state/wal.0001");
-    assertRefused(kind, "wal.0001");
+  void aSwarmBeginsAndContinuesBesideFilesOfTheApplication(Kind kind) throws IOException {
+    add(OF_THE_APPLICATION);
+    fill(kind);
+
+    open(kind, swarm -> assertThat(swarm.configs().list()).hasSize(1));
+    assertFilesOfTheApplicationAreKept();
+  }
+
+  @Test
+  void aBackupIsRestoredBesideFilesOfTheApplicationWhichOutlastLeaving(@TempDir Path other)
+      throws IOException {
+    Path backup = other.resolve("backup");
+    String key;
+    try (SwarmNode node = SwarmNode.builder(other).listen("127.0.0.1:0").start()) {
+      node.init();
+      node.swarm().configs().create(ConfigSpec.of("kept", "x"));
+      key = node.backup(backup);
+    }
+    add(OF_THE_APPLICATION);
+
+    try (SwarmNode node = SwarmNode.builder(directory).listen("127.0.0.1:0").restore(backup, key)) {
+      assertThat(node.swarm().configs().list()).hasSize(1);
+      node.leave(true);
+    }
+    assertFilesOfTheApplicationAreKept();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void filesThatAreNamedLikeStateAndNotUnderstoodAreRefused(Kind kind) throws IOException {
+    add("segment-2.log");
+    assertRefused(kind, "segment-2.log");
   }
 
   @ParameterizedTest
@@ -102,6 +160,7 @@ class DataDirectoryTest {
   @ParameterizedTest
   @CsvSource({
     "ONE_MANAGER, NODE, segment-",
+    "THREE_MANAGERS, NODE, m1",
     "NODE, ONE_MANAGER, node.properties",
     "NODE, THREE_MANAGERS, node.properties"
   })

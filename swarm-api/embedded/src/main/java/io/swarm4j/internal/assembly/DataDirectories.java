@@ -7,38 +7,40 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides whether a data directory in which no state was found may be taken for a new one. */
+/**
+ * Decides whether a new swarm may begin in a data directory in which no state was found. Files of
+ * the application are no obstacle; only those count that have a name and a place of the swarm's.
+ */
 public final class DataDirectories {
 
-  /** What file systems, desktops and version control put into empty directories, and locks. */
-  private static final Pattern HARMLESS =
+  /** The log of a single manager, its keys, and the identity of a node. */
+  private static final Pattern STATE =
       Pattern.compile(
-          "\\..*|lost\\+found|Thumbs\\.db|desktop\\.ini|System Volume Information|\\$RECYCLE\\.BIN"
-              + "|@eaDir|#recycle|aquota\\.(user|group)|lock|lock-\\d+-\\d+");
+          "(segment-.*\\.log|snapshot-.*\\.snap)(\\.damaged)?|data-keys(\\.key)?|node\\.properties");
 
-  private static final int MOST_NAMED = 5;
+  private static final Pattern RAFT_GROUP =
+      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+  private static final Pattern RAFT_STATE =
+      Pattern.compile("raft-meta.*|log_(inprogress_)?\\d.*|snapshot\\.\\d+_\\d+.*");
+
+  private static final int MAX_NAMED = 5;
 
   private DataDirectories() {}
 
   /**
-   * Refuses a directory with files that could be state. Folders without files, sockets and pipes
-   * cannot.
+   * Refuses a directory with a part of a swarm's state, or with the state of another kind of swarm.
    *
    * @param sought the state that was not found, such as "log of a swarm"
-   * @param withoutState further files and folders that are known to hold no state, by their path
-   *     within the directory
    * @throws StorageException with the names of the files, and the remedy
    */
-  public static void requireEmpty(Path directory, String sought, Predicate<Path> withoutState) {
-    List<String> found = new ArrayList<>();
+  public static void requireNoState(Path directory, String sought) {
+    List<String> found;
     try {
-      if (Files.isDirectory(directory)) {
-        collect(directory, directory, withoutState, found);
-      }
+      found =
+          stateIn(directory).stream().map(file -> directory.relativize(file).toString()).toList();
     } catch (IOException failed) {
       throw new StorageException(
           directory + " cannot be read: " + FileErrors.reason(failed, directory), failed);
@@ -49,32 +51,36 @@ public final class DataDirectories {
               + directory
               + " has no "
               + sought
-              + ", but is not empty: it holds "
-              + String.join(", ", found)
-              + (found.size() == MOST_NAMED ? ", ..." : "")
-              + ". If files were lost or renamed, restore them; to begin anew, name a directory"
-              + " that is empty or does not exist");
+              + ", but files that are named like a swarm's: "
+              + String.join(", ", found.subList(0, Math.min(found.size(), MAX_NAMED)))
+              + (found.size() > MAX_NAMED ? ", ..." : "")
+              + ". If files were lost or renamed, restore them; to begin anew, move these away or"
+              + " name another directory");
     }
   }
 
-  private static void collect(
-      Path root, Path folder, Predicate<Path> withoutState, List<String> found) throws IOException {
-    List<Path> entries;
-    try (Stream<Path> all = Files.list(folder)) {
-      entries = all.sorted().toList();
+  /** Each manager with a replicated log has a folder, and that a folder for its Raft group. */
+  private static List<Path> stateIn(Path directory) throws IOException {
+    List<Path> found = new ArrayList<>(list(directory, STATE));
+    found.addAll(list(directory.resolve(ManagerLogs.FORMER_SINGLE), STATE));
+    for (Path manager : list(directory, Pattern.compile(".*"))) {
+      for (Path group : list(manager, RAFT_GROUP)) {
+        found.addAll(list(group.resolve("current"), RAFT_STATE));
+        found.addAll(list(group.resolve("sm"), RAFT_STATE));
+      }
     }
-    for (Path entry : entries) {
-      Path within = root.relativize(entry);
-      if (found.size() == MOST_NAMED
-          || HARMLESS.matcher(entry.getFileName().toString()).matches()
-          || withoutState.test(within)) {
-        continue;
-      }
-      if (Files.isSymbolicLink(entry) || Files.isRegularFile(entry)) {
-        found.add(within.toString());
-      } else if (Files.isDirectory(entry)) {
-        collect(root, entry, withoutState, found);
-      }
+    return found;
+  }
+
+  /** Nothing for what is no folder, or is closed to this user, as {@code lost+found} is. */
+  private static List<Path> list(Path folder, Pattern names) throws IOException {
+    if (!Files.isDirectory(folder) || !Files.isReadable(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> all = Files.list(folder)) {
+      return all.filter(file -> names.matcher(file.getFileName().toString()).matches())
+          .sorted()
+          .toList();
     }
   }
 }

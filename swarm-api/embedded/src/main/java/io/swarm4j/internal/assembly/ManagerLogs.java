@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ManagerLogs {
 
-  /** How folders end that are kept, but of no effect any more. */
-  private static final String SUPERSEDED = ".superseded";
+  /** Where the log of a single manager is kept, without effect, once it is replicated. */
+  static final String FORMER_SINGLE = "single.superseded";
 
   private ManagerLogs() {}
 
@@ -55,7 +55,7 @@ final class ManagerLogs {
             ? replication.isIn(directory)
             : Files.isDirectory(directory.resolve(managers.get(0)));
     if (!replicated && !DurableLog.isIn(directory)) {
-      DataDirectories.requireEmpty(directory, "log of a swarm", ManagerLogs::precedesALog);
+      DataDirectories.requireNoState(directory, "log of a swarm");
     }
     if (managers.size() == 1 && !replicated) {
       Log log = new DurableLog(directory, OpenOptions.defaults(), null, options.time());
@@ -73,21 +73,10 @@ final class ManagerLogs {
         View state = DurableLog.read(directory, options.time());
         replication.begin(directory, managers, state, options.time());
       }
-      DurableLog.move(directory, directory.resolve("single" + SUPERSEDED));
+      DurableLog.move(directory, directory.resolve(FORMER_SINGLE));
     }
     return faults == null
         ? replication.of(directory, managers, options.time())
         : replication.of(directory, managers, options.time(), faults::carries);
-  }
-
-  /**
-   * Whether an interrupted first start can leave a file. A single manager writes its first segment
-   * before its keys; each of several managers writes its keys first, in its own folder.
-   */
-  private static boolean precedesALog(Path file) {
-    String name = file.getFileName().toString();
-    return file.getNameCount() == 1
-        ? name.equals("runtime") || (name.startsWith("segment-") && name.endsWith(".tmp"))
-        : file.getNameCount() == 2 && (name.startsWith("data-keys") || name.equals("member.tmp"));
   }
 }

@@ -3,7 +3,6 @@ package io.swarm4j.node.internal;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.assembly.DataDirectories;
 import io.swarm4j.model.SwarmException;
-import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.Trust;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
@@ -55,20 +53,6 @@ public final class NodeDirectory implements AutoCloseable {
   private static final String NETWORK = "network-state";
   private static final String LOG = "raft";
   private static final String RUNTIME = "runtime";
-
-  /** What can be there before a node is a member, and afterwards. */
-  private static final Set<String> WITHOUT_STATE =
-      Set.of(
-          RUNTIME,
-          DRAINED,
-          NETWORK,
-          NETWORK + ".tmp",
-          PLACES,
-          PLACES + ".tmp",
-          ROOTS + ".tmp",
-          FormationFile.NAME,
-          FormationFile.NAME + ".tmp",
-          "node.conf");
 
   /** How the sealed form of a node's key is marked. */
   private static final Pattern SEALED =
@@ -284,11 +268,11 @@ public final class NodeDirectory implements AutoCloseable {
                 + remains
                 + " but no "
                 + STATE
-                + ": if an init or a join was interrupted here, empty the directory and repeat it;"
-                + " if files were lost, restore them from a backup");
+                + ": if an init or a join was interrupted here, delete certificate.pem, roots.pem and raft, and repeat it;"
+                + " if files were lost, restore them from a backup; if it is the application's, give it another name");
       }
     }
-    DataDirectories.requireEmpty(path, STATE, file -> WITHOUT_STATE.contains(file.toString()));
+    DataDirectories.requireNoState(path, STATE);
   }
 
   /**
