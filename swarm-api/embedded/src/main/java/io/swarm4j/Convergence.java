@@ -103,10 +103,7 @@ public sealed interface Convergence {
     }
   }
 
-  /**
-   * The service did not converge in time; {@code problems} says why. If all that is left waits for
-   * a paused node, this comes at once.
-   */
+  /** The service did not converge in time; {@code problems} says why. */
   record TimedOut(Duration waited, int running, int wanted, List<Problem> problems)
       implements Convergence {
 

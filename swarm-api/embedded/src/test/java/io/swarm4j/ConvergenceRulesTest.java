@@ -30,6 +30,7 @@ import io.swarm4j.sim.SimulatedImage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -271,14 +272,14 @@ class ConvergenceRulesTest {
   }
 
   @Test
-  void anUpdateThatWaitsForAPausedNodeNamesItAtOnce() {
+  void anUpdateThatWaitsForAPausedNodeNamesIt() {
     run(Kind.GLOBAL.of("web:1"));
     swarm.nodes().availability("w2", Availability.PAUSE);
     services.update("web", spec -> spec.withImage("web:2"));
 
-    assertThat(services.await("web", ofMinutes(60)))
+    assertThat(services.await("web", ofMinutes(2)))
         .isInstanceOfSatisfying(
-            TimedOut.class, late -> assertThat(late.waited()).isLessThan(ofMinutes(1)))
+            TimedOut.class, late -> assertThat(late.waited()).isEqualTo(ofMinutes(2)))
         .asString()
         .contains("paused node w2");
 
@@ -289,18 +290,25 @@ class ConvergenceRulesTest {
 
   @ParameterizedTest
   @EnumSource(Kind.class)
-  void aServiceWhoseOnlyNodeIsPausedNamesItAtOnce(Kind kind) {
+  void aServiceWhoseOnlyNodeIsPausedNamesItAndIsWaitedFor(Kind kind) {
     swarm.nodes().availability("w2", Availability.PAUSE);
     services.create(kind.of("web").withConstraint("node.hostname==w2"));
 
-    Duration waited =
-        timeOf(
-            () ->
-                assertThat(services.await("web", ofMinutes(60)))
-                    .asString()
-                    .contains("paused node w2"));
+    assertNamesThePauseAndConvergesWhenItEnds("paused node w2");
+  }
 
-    assertThat(waited).isLessThan(ofSeconds(1));
+  private void assertNamesThePauseAndConvergesWhenItEnds(String cause) {
+    CompletableFuture<Convergence> patient =
+        services.awaitAsync("web", ofMinutes(60)).toCompletableFuture();
+    assertThat(services.await("web", ofMinutes(1)))
+        .isInstanceOf(TimedOut.class)
+        .asString()
+        .contains(cause);
+
+    swarm.nodes().availability("w2", Availability.ACTIVE);
+
+    assertThat(swarm.await(view -> patient.isDone(), ofMinutes(5))).isTrue();
+    assertThat(patient.join().isConverged()).isTrue();
   }
 
   @ParameterizedTest
@@ -341,15 +349,12 @@ class ConvergenceRulesTest {
   }
 
   @Test
-  void aDependencyThatWaitsForAPausedNodeEndsTheWait() {
+  void aDependencyThatWaitsForAPausedNodeIsNamedAndWaitedFor() {
     swarm.nodes().availability("w2", Availability.PAUSE);
     services.create(ServiceSpec.of("db", "db").withConstraint("node.hostname==w2"));
     services.create(dependingOnDb());
 
-    assertThat(services.await("web", ofMinutes(60)))
-        .isInstanceOf(Paused.class)
-        .asString()
-        .contains("it depends on db: it waits for the paused node w2");
+    assertNamesThePauseAndConvergesWhenItEnds("it depends on db: it waits for the paused node w2");
   }
 
   private static ServiceSpec dependingOnDb() {

@@ -170,7 +170,7 @@ class OutcomesTest {
 
     assertThat(outcome(ServiceSpec.of("web", "web"), ofSeconds(10)))
         .asString()
-        .startsWith("web: 0 of 1 running after 0 ")
+        .startsWith("web: 0 of 1 running after 10 s")
         .contains("m1 is paused", "w1 is paused", "w2 is drained", "the paused nodes m1, w1");
   }
 

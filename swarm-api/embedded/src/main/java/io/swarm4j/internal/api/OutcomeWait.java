@@ -43,7 +43,6 @@ final class OutcomeWait {
   private Timer next = Timer.NONE;
   private boolean confirming;
   private boolean late;
-  private final Instant begun;
 
   /** Whether one of the services depends on others, whose changes then matter, too. */
   private volatile boolean dependent;
@@ -52,7 +51,6 @@ final class OutcomeWait {
     this.host = host;
     this.loop = host.watches().loop();
     this.services = services;
-    this.begun = loop.now();
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
   }
@@ -158,20 +156,12 @@ final class OutcomeWait {
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
       Convergence outcome = present(view, id).judge(id);
-      if (outcome == null) {
-        return null;
+      if (outcome == null || outcome instanceof Convergence.TimedOut) {
+        return null; // a paused node can become active while there is time left
       }
-      outcomes.put(id, withTime(outcome));
+      outcomes.put(id, outcome);
     }
     return outcomes;
-  }
-
-  /** A wait that ends early for a paused node tells how long it took. */
-  private Convergence withTime(Convergence outcome) {
-    return outcome instanceof Convergence.TimedOut early
-        ? new Convergence.TimedOut(
-            Duration.between(begun, loop.now()), early.running(), early.wanted(), early.problems())
-        : outcome;
   }
 
   /** How long nothing but a change of the state can bring an outcome; null for ever. */
@@ -200,7 +190,12 @@ final class OutcomeWait {
       Convergences present = present(view, id);
       Convergence outcome =
           host.state().isLed() ? present.judge(id) : present.leaderless(id, timeout);
-      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : withTime(outcome));
+      if (outcome instanceof Convergence.TimedOut blocked) {
+        outcome =
+            new Convergence.TimedOut(
+                timeout, blocked.running(), blocked.wanted(), blocked.problems());
+      }
+      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : outcome);
     }
     result.complete(outcomes);
   }

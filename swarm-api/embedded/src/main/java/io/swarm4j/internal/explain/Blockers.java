@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 
 /** Finds what keeps a service from converging until its users act, outside the service itself. */
 final class Blockers {
@@ -28,19 +29,28 @@ final class Blockers {
 
   /** Why tasks wait for a service that has failed for good; empty if they do not. */
   static String failedDependency(View view, Service service) {
-    return service.spec().task().dependsOn().isEmpty()
-        ? ""
-        : failedDependency(view, service, new HashSet<>());
+    return blockedDependency(view, service, Blockers::failure, new HashSet<>());
   }
 
-  private static String failedDependency(View view, Service service, Set<ServiceId> seen) {
-    if (!seen.add(service.id())) {
+  /** Why tasks wait for a paused node, themselves or by a dependency; empty if they do not. */
+  static String pause(View view, Service service) {
+    String dependency = blockedDependency(view, service, Blockers::pausedNodes, new HashSet<>());
+    return dependency.isEmpty() ? pausedNodes(view, service) : dependency;
+  }
+
+  private static String blockedDependency(
+      View view, Service service, BiFunction<View, Service, String> cause, Set<ServiceId> seen) {
+    if (service.spec().task().dependsOn().isEmpty() || !seen.add(service.id())) {
       return "";
     }
     for (Dependency dependency : service.spec().task().dependsOn()) {
       View own = view.in(service.scope());
       Service other = own.serviceNamed(dependency.service());
-      String failure = other == null ? "" : failure(view, other, seen);
+      if (other == null) {
+        continue;
+      }
+      String direct = cause.apply(view, other);
+      String failure = direct.isEmpty() ? blockedDependency(view, other, cause, seen) : direct;
       if (!failure.isEmpty() && !DependencyGate.isMet(own, dependency) && waits(view, service)) {
         return "it depends on " + dependency.service() + ": " + failure;
       }
@@ -53,7 +63,7 @@ final class Blockers {
         .anyMatch(task -> task.desiredState() == TaskState.READY);
   }
 
-  private static String failure(View view, Service service, Set<ServiceId> seen) {
+  private static String failure(View view, Service service) {
     JobStatus job = service.job();
     JobRun last = job == null || job.specVersion() != service.specVersion() ? null : job.latest();
     if (last != null
@@ -70,12 +80,11 @@ final class Blockers {
         && Tally.of(view, service, Duration.ZERO).isGivenUp()) {
       return Convergences.givenUp(service);
     }
-    String paused = pausedNodes(view, service);
-    return paused.isEmpty() ? failedDependency(view, service, seen) : paused;
+    return "";
   }
 
   /** Why all that is left to do waits for paused nodes; empty if it does not. */
-  static String pausedNodes(View view, Service service) {
+  private static String pausedNodes(View view, Service service) {
     Set<String> paused = new TreeSet<>();
     for (Node node : view.nodes()) {
       if (isPaused(node) && service.spec().task().placement().allows(node)) {

@@ -108,7 +108,7 @@ public record Convergences(
     if (!failed.isEmpty()) {
       return stopped(service, failed, service.meta().updatedAt());
     }
-    String paused = Blockers.pausedNodes(view, service);
+    String paused = Blockers.pause(view, service);
     if (paused.isEmpty()) {
       return null;
     }
