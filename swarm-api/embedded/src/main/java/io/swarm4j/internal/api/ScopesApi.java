@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -116,7 +117,16 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   @Override
   public CompletionStage<Scope> updateAsync(String name, ScopeQuota quota) {
     Objects.requireNonNull(quota, "quota");
-    return host.submit(tx -> tx.put(live(tx, name).withQuota(quota)));
+    return changeQuota(name, present -> quota);
+  }
+
+  /** Changes a quota in one request, so that no other change is lost; on the control loop. */
+  public CompletionStage<Scope> changeQuota(String name, UnaryOperator<ScopeQuota> change) {
+    return host.submit(
+        tx -> {
+          Scope present = live(tx, name);
+          return tx.put(present.withQuota(change.apply(present.quota())));
+        });
   }
 
   @Override

@@ -13,6 +13,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.json.Json;
+import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.model.ClientCertificate;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota;
@@ -80,8 +81,14 @@ public final class ScopeRoutes {
 
   private Response update(Call call) {
     String name = required(call, "name");
-    ScopeQuota quota = QuotaText.change(scopes().get(name).quota(), limits(call));
-    scopes().update(name, quota);
+    List<String> limits = limits(call);
+    QuotaText.change(scopes().get(name).quota(), limits); // refuses what is malformed
+    ScopesApi scopes = (ScopesApi) scopes();
+    ScopeQuota quota =
+        scopes
+            .host()
+            .join(scopes.changeQuota(name, present -> QuotaText.change(present, limits)))
+            .quota();
     return text("the quota of scope " + name + ": " + QuotaText.write(quota));
   }
 
