@@ -54,6 +54,12 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-embedded</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-node</artifactId>
       <type>test-jar</type>
       <scope>test</scope>

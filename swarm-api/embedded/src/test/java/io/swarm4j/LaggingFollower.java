@@ -1,0 +1,311 @@
+package io.swarm4j;
+
+import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.TaskContext;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.AgentAssembly;
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.LeaderLink;
+import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.SimulatedEngine;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.FeatureLevel;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Authored;
+import io.swarm4j.store.Log;
+import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Time;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * A leader and a follower that lags as far as it can: it gets entries only when it passes the read
+ * barrier, or when the leader has answered one of its writes. There are no agents.
+ */
+public final class LaggingFollower implements AutoCloseable {
+  public final Swarm leader;
+  public final Swarm follower;
+
+  private final Time time;
+  private final SimulatedEngine engine = new SimulatedEngine();
+  private final List<AutoCloseable> resources = new ArrayList<>();
+  private final List<String> authors = new CopyOnWriteArrayList<>();
+  private final ArrayDeque<LogEntry> backlog = new ArrayDeque<>();
+  private final ManagerAssembly leading;
+  private final ManagerAssembly following;
+  private final Host leaderHost;
+  private final Runtime runtime = new WithoutVolumes();
+  private Log.Replica copy;
+
+  @SuppressWarnings("deprecation") // Swarm.on is for this library
+  public LaggingFollower(Time time) {
+    this.time = time;
+    leading = manager("leader", new LeaderLog());
+    following = manager("follower", new FollowerLog());
+    leaderHost = host(leading);
+    leader = Swarm.on(leaderHost);
+    follower = Swarm.on(host(following));
+    CompletableFuture<Void> leads = new CompletableFuture<>();
+    leading.onLeading(() -> leads.complete(null));
+    following.manager().open();
+    leading.manager().open();
+    leaderHost.join(leads);
+    write(
+        tx -> {
+          tx.put(new Cluster(leaderHost.ids().cluster(), Meta.NEW, ClusterSpec.DEFAULT));
+          engine.bootstrap(tx, leaderHost.ids());
+        });
+    addNode("m1", NodeRole.MANAGER);
+    addNode("w1", NodeRole.WORKER);
+  }
+
+  private ManagerAssembly manager(String name, Log log) {
+    ManagerAssembly manager =
+        new ManagerAssembly(
+            time,
+            time.newLoop(name),
+            time.newChance(),
+            log,
+            EndpointGate.OPEN,
+            engine::readmits,
+            engine.components().stream().filter(LaggingFollower::takesPart).toList());
+    resources.add(0, manager);
+    return manager;
+  }
+
+  /** Without the rebalancer, a rebalancing stays under way. */
+  private static boolean takesPart(Reconciler component) {
+    return !component.getClass().getSimpleName().equals("Rebalancer");
+  }
+
+  private Host host(ManagerAssembly manager) {
+    Backend backend =
+        new Backend(
+            manager, manager.forwardOver(this::send, () -> barrier(manager), time.newChance()));
+    Loop loop = time.newLoop("watches");
+    Host host =
+        new Host(
+            EngineOptions.named("lagging", time).build(),
+            loop,
+            backend,
+            backend,
+            NetworkAccess.NONE);
+    resources.addAll(0, List.of(host, loop));
+    return host;
+  }
+
+  private CompletableFuture<LeaderLink.Outcome> send(LeaderLink.Write write, Duration limit) {
+    return leading
+        .accept(write)
+        .thenCompose(outcome -> deliver().thenApply(done -> outcome))
+        .toCompletableFuture();
+  }
+
+  private CompletionStage<Void> barrier(ManagerAssembly asker) {
+    return asker.equals(leading) ? CompletableFuture.completedFuture(null) : deliver();
+  }
+
+  private CompletionStage<Void> deliver() {
+    return CompletableFuture.runAsync(
+        () -> {
+          synchronized (backlog) {
+            while (!backlog.isEmpty()) {
+              copy.committed(backlog.remove());
+            }
+          }
+        },
+        following.manager().loop());
+  }
+
+  /** Gives the follower all that is committed. */
+  public void catchUp() {
+    leaderHost.join(deliver());
+  }
+
+  /** Writes at the leader what the API has no method for. */
+  public void write(Consumer<Transaction> change) {
+    leaderHost.join(
+        leaderHost.submit(
+            tx -> {
+              change.accept(tx);
+              return true;
+            }));
+  }
+
+  public void addNode(String name, NodeRole role) {
+    Node.ManagerStatus status = new Node.ManagerStatus(true, true, "127.0.0.1");
+    NodeDescription described =
+        NodeDescription.UNKNOWN.withHostname(name).withFeatureLevel(FeatureLevel.LATEST);
+    write(
+        tx ->
+            tx.put(
+                AgentAssembly.newNode(
+                        leaderHost.ids().node(),
+                        name,
+                        NodeSpec.of(role),
+                        "127.0.0.1",
+                        tx.now(),
+                        status)
+                    .withDescription(described)));
+  }
+
+  /** The named callers whose writes were committed since this was last asked. */
+  public List<String> takeAuthors() {
+    List<String> taken = List.copyOf(authors);
+    authors.clear();
+    return taken;
+  }
+
+  @Override
+  public void close() throws Exception {
+    for (AutoCloseable resource : resources) {
+      resource.close();
+    }
+  }
+
+  private final class Backend implements StateAccess, NodeAccess {
+    private final ManagerAssembly assembly;
+    private final Forwarder forwarder;
+
+    Backend(ManagerAssembly assembly, Forwarder forwarder) {
+      this.assembly = assembly;
+      this.forwarder = forwarder;
+    }
+
+    @Override
+    public Manager manager() {
+      return assembly.manager();
+    }
+
+    @Override
+    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+      return forwarder.submit(context, request);
+    }
+
+    @Override
+    public CompletionStage<?> caughtUp() {
+      return barrier(assembly);
+    }
+
+    @Override
+    public View view() {
+      new Waiting(time).join(caughtUp());
+      return known();
+    }
+
+    @Override
+    public NodeStreams streams() {
+      return manager().dispatcher().streams();
+    }
+
+    @Override
+    public Map<NodeId, Runtime> runtimes() {
+
+      return known().nodes().stream().collect(Collectors.toMap(Node::id, node -> runtime));
+    }
+  }
+
+  /** What the routes of volumes need of a node. */
+  private static final class WithoutVolumes implements Runtime {
+    @Override
+    public NodeDescription describe() {
+      return NodeDescription.UNKNOWN;
+    }
+
+    @Override
+    public Container create(TaskContext task) {
+      throw new AssertionError("there are no agents");
+    }
+
+    @Override
+    public CompletionStage<List<Container>> recover() {
+      return CompletableFuture.completedFuture(List.of());
+    }
+
+    @Override
+    public void close() {
+      // nothing runs
+    }
+  }
+
+  private final class LeaderLog implements Log {
+    private final Log log = MemoryLog.single();
+
+    @Override
+    public void open(Replica replica) {
+      log.open(replica);
+    }
+
+    @Override
+    public CompletionStage<Void> propose(LogEntry entry) {
+      synchronized (backlog) {
+        backlog.add(entry);
+      }
+      entry.authors().stream().map(Authored::actor).forEach(authors::add);
+      return log.propose(entry);
+    }
+
+    @Override
+    public int fullEntrySize(State head) {
+      return log.fullEntrySize(head);
+    }
+
+    @Override
+    public void close() {
+      log.close();
+    }
+  }
+
+  private final class FollowerLog implements Log {
+    @Override
+    public void open(Replica replica) {
+      copy = replica;
+    }
+
+    @Override
+    public CompletionStage<Void> propose(LogEntry entry) {
+      throw new AssertionError("it does not lead");
+    }
+
+    @Override
+    public int fullEntrySize(State head) {
+      return Integer.MAX_VALUE;
+    }
+
+    @Override
+    public void close() {
+      // nothing is held
+    }
+  }
+}

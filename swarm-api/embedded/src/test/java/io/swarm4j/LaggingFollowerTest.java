@@ -1,0 +1,375 @@
+package io.swarm4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.Availability;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
+import io.swarm4j.time.VirtualTime;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+
+/**
+ * Calls every writing method of the Java API on a follower whose copy says that there is nothing to
+ * do. A new method fails here until it has a row, or is listed as one that stores nothing.
+ */
+class LaggingFollowerTest {
+  /** By type and name, without {@code Async}. */
+  private static final Map<Class<?>, String> STORE_NOTHING =
+      Map.ofEntries(
+          Map.entry(
+              Swarm.class,
+              "as audit auditReport await close configs control counts doctor equals faults hashCode history imageResolver jobs knownHistory knownView name nameServers networks nodeAddresses nodes portProblems rebalance records scope scopes secrets services stacks tasks time usage view volumes watch watchEvents watchInBatches"),
+          Map.entry(
+              Services.class,
+              "asGiven await awaitConverged connect explain get health image list logs plan tasks uri usage"),
+          // Only an embedded swarm, which has no follower, starts and halts nodes.
+          Map.entry(
+              Nodes.class,
+              "awaitDrained drainProgress explain get halt join list plan planDrain tasks volumes"),
+          Map.entry(Stacks.class, "await awaitConverged list logs services tasks warnings"),
+          Map.entry(Networks.class, "get holders list usage"),
+          Map.entry(Secrets.class, "get list users"),
+          Map.entry(Configs.class, "get list users"),
+          Map.entry(Jobs.class, "await next result runs"),
+          Map.entry(Scopes.class, "get list open"),
+          Map.entry(Records.class, "find get kind list watch"),
+          Map.entry(Rebalance.class, "await last plan"),
+          Map.entry(SwarmVolumes.class, "explain get list"),
+          // These go to the task's node.
+          Map.entry(Tasks.class, "attach exec explain get kill list logs signal stop usage"));
+
+  private static final ServiceSpec WEB = ServiceSpec.of("web", "web:1").withReplicas(0);
+  private static final SecretSpec KEY = SecretSpec.of("key", "hush");
+  private static final ConfigSpec CONF = ConfigSpec.of("conf", "text");
+  private static final NetworkSpec NET = NetworkSpec.overlay("net");
+  private static final ScopeQuota SMALL = ScopeQuota.NONE.withCpus(1);
+  private static final Map<String, String> LABELS = Map.of("a", "b");
+  private static final Duration MOMENT = Duration.ofSeconds(1);
+
+  /**
+   * A call, which the leader makes first, and what undoes it there before the follower makes it.
+   *
+   * @param given what the call needs
+   */
+  private record Row(String method, Runnable given, Consumer<Swarm> call, Runnable undo) {}
+
+  private final List<Row> rows = new ArrayList<>();
+  private final AtomicInteger requests = new AtomicInteger();
+  private VirtualTime time;
+  private LaggingFollower managers;
+  private Swarm leader;
+
+  @BeforeEach
+  void listRows() {
+    services();
+    nodes();
+    stacks();
+    payloads();
+    records();
+    others();
+  }
+
+  private void row(String method, Runnable given, Consumer<Swarm> call, Runnable undo) {
+    rows.add(new Row(method, given, call, undo));
+  }
+
+  private void row(String method, Consumer<Swarm> call, Runnable undo) {
+    row(method, () -> {}, call, undo);
+  }
+
+  private static long version(StoreObject object) {
+    return object.meta().version();
+  }
+
+  private Service web() {
+    return leader.services().get("web");
+  }
+
+  private void services() {
+    Runnable create = () -> leader.services().create(WEB);
+    Runnable remove = () -> leader.services().remove("web");
+    Runnable reset = () -> leader.services().apply(WEB);
+    ServiceSpec next = WEB.withImage("web:2");
+    Runnable release = () -> leader.services().apply(next);
+    Runnable released = () -> List.of(create, release).forEach(Runnable::run);
+    row("Services.create", s -> s.services().create(WEB), remove);
+    row("Services.remove", create, s -> s.services().remove("web"), create);
+    row("Services.apply", s -> s.services().apply(next), reset);
+    row("Services.apply", create, s -> s.services().apply(leader.services().plan(next)), reset);
+    row("Services.scale", create, s -> s.services().scale("web", 1), reset);
+    row("Services.update", create, s -> s.services().update("web", spec -> next), reset);
+    row("Services.update", create, s -> s.services().update("web", version(web()), next), reset);
+    row("Services.rollback", released, s -> s.services().rollback("web"), release);
+    row("Services.rollback", released, s -> s.services().rollback("web", version(web())), release);
+    row(
+        "Services.rollbackTo",
+        released,
+        s -> s.services().rollbackTo("web", web().previousVersion()),
+        release);
+    ServiceSpec held = WEB.withReplicas(1).withUpdate(UpdatePolicy.DEFAULT.withCanaries(1));
+    Runnable hold =
+        () -> {
+          leader.services().list().forEach(service -> remove.run());
+          leader.services().create(held);
+          leader.services().apply(held.withImage("web:2"));
+        };
+    row("Services.promote", hold, s -> s.services().promote("web"), hold);
+    row("Services.abort", hold, s -> s.services().abort("web"), hold);
+  }
+
+  private void nodes() {
+    Runnable activate = () -> leader.nodes().availability("w1", Availability.ACTIVE);
+    Runnable unlabel = () -> leader.nodes().update("w1", spec -> spec.withLabels(Map.of()));
+    row("Nodes.availability", s -> s.nodes().availability("w1", Availability.PAUSE), activate);
+    row("Nodes.drain", s -> s.nodes().drain("w1", MOMENT), activate);
+    row("Nodes.apply", s -> s.nodes().apply(leader.nodes().planDrain("w1", MOMENT)), activate);
+    row("Nodes.update", s -> s.nodes().update("w1", spec -> spec.withLabels(LABELS)), unlabel);
+    row(
+        "Nodes.update",
+        s -> {
+          Node node = leader.nodes().get("w1");
+          s.nodes().update("w1", version(node), node.spec().withLabels(LABELS));
+        },
+        unlabel);
+    row(
+        "Nodes.remove",
+        s -> s.nodes().remove("w1", true),
+        () -> managers.addNode("w1", NodeRole.WORKER));
+  }
+
+  private static String shop(int release) {
+    return "services: {web: {image: 'web:"
+        + release
+        + "', deploy: {replicas: 0}}, db: {image: db, deploy: {replicas: 0}}}";
+  }
+
+  private void stacks() {
+    ComposeOptions shop = ComposeOptions.of("shop");
+    Runnable deploy = () -> leader.stacks().deployText(shop(1), shop);
+    row("Stacks.deployText", s -> s.stacks().deployText(shop(2), shop), deploy);
+    row(
+        "Stacks.deploy",
+        s -> s.stacks().deploy(ComposeFile.read("shop.yml", shop(2), shop)),
+        deploy);
+    row("Stacks.remove", deploy, s -> s.stacks().remove("shop"), deploy);
+  }
+
+  private void payloads() {
+    Runnable secret = () -> leader.secrets().create(KEY);
+    Runnable noSecret = () -> leader.secrets().remove("key");
+    row("Secrets.create", s -> s.secrets().create(KEY), noSecret);
+    row("Secrets.remove", secret, s -> s.secrets().remove("key"), secret);
+    row("Secrets.addVersion", secret, s -> s.secrets().addVersion(KEY), noSecret);
+    row("Secrets.rotate", secret, s -> s.secrets().rotate(KEY, MOMENT), noSecret);
+    row(
+        "Secrets.updateLabels",
+        secret,
+        s -> s.secrets().updateLabels("key", version(leader.secrets().get("key")), LABELS),
+        () -> leader.secrets().addVersion(KEY));
+    Runnable config = () -> leader.configs().create(CONF);
+    Runnable noConfig = () -> leader.configs().remove("conf");
+    row("Configs.create", s -> s.configs().create(CONF), noConfig);
+    row("Configs.remove", config, s -> s.configs().remove("conf"), config);
+    row("Configs.addVersion", config, s -> s.configs().addVersion(CONF), noConfig);
+    row("Configs.rotate", config, s -> s.configs().rotate(CONF, MOMENT), noConfig);
+    row(
+        "Configs.updateLabels",
+        config,
+        s -> s.configs().updateLabels("conf", version(leader.configs().get("conf")), LABELS),
+        () -> leader.configs().addVersion(CONF));
+  }
+
+  private static Records<String> owners(Swarm swarm) {
+    return swarm.records("owner", Records.Codec.TEXT);
+  }
+
+  private long door() {
+    return owners(leader).find("door").orElseThrow().version();
+  }
+
+  private void records() {
+    Runnable bob = () -> owners(leader).put("door", "bob");
+    row("Records.put", s -> owners(s).put("door", "ann"), bob);
+    row("Records.put", bob, s -> owners(s).put("door", door(), "ann"), bob);
+    row("Records.remove", bob, s -> owners(s).remove("door"), bob);
+    row("Records.remove", bob, s -> owners(s).remove("door", door()), bob);
+    row(
+        "Swarm.transact",
+        s -> s.transact("r" + requests.incrementAndGet(), tx -> tx.put(owners(s), "door", "ann")),
+        bob);
+    row(
+        "Swarm.transact",
+        s -> s.transact("r" + requests.incrementAndGet(), tx -> tx.apply(WEB)),
+        () -> leader.services().scale("web", 1));
+  }
+
+  private void others() {
+    Runnable network = () -> leader.networks().create(NET);
+    Runnable noNetwork = () -> leader.networks().remove("net");
+    row("Networks.create", s -> s.networks().create(NET), noNetwork);
+    row("Networks.remove", network, s -> s.networks().remove("net"), network);
+    row(
+        "Networks.addPool",
+        network,
+        s -> s.networks().addPool("net", NetworkSpec.IpPool.of("10.99.0.0/24")),
+        () -> List.of(noNetwork, network).forEach(Runnable::run));
+
+    Runnable scope = () -> leader.scopes().create("acme", ScopeQuota.NONE);
+    row(
+        "Scopes.create",
+        s -> s.scopes().create("acme", SMALL),
+        () -> leader.scopes().remove("acme"));
+    row("Scopes.remove", scope, s -> s.scopes().remove("acme"), scope);
+    row(
+        "Scopes.update",
+        scope,
+        s -> s.scopes().update("acme", SMALL),
+        () -> leader.scopes().update("acme", ScopeQuota.NONE));
+
+    ServiceSpec spec =
+        ServiceSpec.of("job", "job")
+            .withMode(new ServiceMode.ReplicatedJob(1, 1))
+            .withJob(JobPolicy.AT_ONCE.withOnRequest(true));
+    Runnable job = () -> leader.services().apply(spec);
+    Runnable run = () -> leader.jobs().run("job", Map.of());
+    Runnable cancel = () -> leader.jobs().cancel("job", lastRun());
+    row("Jobs.run", job, s -> s.jobs().run("job", Map.of()), cancel);
+    row("Jobs.call", job, s -> s.jobs().callAsync("job", Map.of(), Duration.ofMinutes(1)), cancel);
+    row(
+        "Jobs.cancel",
+        () -> List.of(job, run).forEach(Runnable::run),
+        s -> s.jobs().cancel("job", lastRun()),
+        run);
+
+    Runnable rebalanced = () -> leader.rebalance().start();
+    row("Rebalance.start", s -> s.rebalance().start(), () -> leader.rebalance().cancel());
+    row(
+        "Rebalance.apply",
+        s -> s.rebalance().apply(leader.rebalance().plan()),
+        () -> leader.rebalance().cancel());
+    row("Rebalance.cancel", rebalanced, s -> s.rebalance().cancel(), rebalanced);
+
+    Runnable volume =
+        () -> {
+          Node home = leader.nodes().get("w1");
+          managers.write(
+              tx ->
+                  tx.put(
+                      new Volume(
+                          VolumeId.of("data", home.id()),
+                          Meta.NEW,
+                          "data",
+                          home.id(),
+                          "w1",
+                          List.of())));
+        };
+    row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
+    row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
+    Runnable older = () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3)));
+    row("Swarm.finishUpgrade", Swarm::finishUpgrade, older);
+  }
+
+  private int lastRun() {
+    return leader.services().get("job").job().latest().iteration();
+  }
+
+  private void limitHistory(Swarm swarm, int tasks) {
+    swarm.update(
+        version(leader.view().cluster()),
+        leader.view().cluster().spec().withTaskHistoryLimit(tasks));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> aConfirmedCallIsCommittedInItsCallersName() {
+    return rows.stream().map(row -> DynamicTest.dynamicTest(row.method(), () -> walk(row)));
+  }
+
+  private void walk(Row row) throws Exception {
+    time = new VirtualTime(1);
+    try (LaggingFollower fresh = new LaggingFollower(time)) {
+      managers = fresh;
+      leader = fresh.leader;
+      run(row.given());
+      run(() -> row.call().accept(leader));
+      managers.catchUp();
+      run(row.undo());
+      Set<StoreObject> undone = stored();
+
+      run(
+          () ->
+              fresh.follower.as(
+                  "ann",
+                  () -> {
+                    row.call().accept(fresh.follower);
+                    return true;
+                  }));
+
+      assertThat(managers.takeAuthors()).as(row.method()).isNotEmpty().containsOnly("ann");
+      assertThat(stored()).as(row.method()).isNotEqualTo(undone);
+    }
+  }
+
+  private void run(Runnable step) {
+    step.run();
+    time.advance(MOMENT);
+  }
+
+  /** All but the receipts, which even a transaction without effect leaves. */
+  private Set<StoreObject> stored() {
+    Set<StoreObject> all = new HashSet<>();
+    leader.view().objects().forEach(all::add);
+    all.removeIf(object -> object instanceof StoredRecord record && record.isReserved());
+    return all;
+  }
+
+  @Test
+  void everyMethodHasARowOrStoresNothing() {
+    Set<String> decided = new TreeSet<>();
+    Set<String> methods = new TreeSet<>();
+    rows.forEach(row -> decided.add(row.method()));
+    STORE_NOTHING.forEach(
+        (type, names) -> {
+          Stream.of(names.split(" "))
+              .forEach(name -> decided.add(type.getSimpleName() + "." + name));
+          for (Method method : type.getMethods()) {
+            if (!Modifier.isStatic(method.getModifiers())
+                && method.getDeclaringClass() != Object.class) {
+              methods.add(type.getSimpleName() + "." + method.getName().replaceAll("Async$", ""));
+            }
+          }
+        });
+
+    assertThat(methods).containsExactlyElementsOf(decided);
+  }
+}
