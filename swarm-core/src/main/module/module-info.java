@@ -50,6 +50,8 @@ module io.swarm4j.core {
   exports io.swarm4j.security.internal to
       io.swarm4j.engine,
       io.swarm4j.node;
+  exports io.swarm4j.sim.internal to
+      io.swarm4j;
   exports io.swarm4j.store.codec to
       io.swarm4j,
       io.swarm4j.node,

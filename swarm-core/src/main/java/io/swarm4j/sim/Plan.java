@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** What happens to a simulated swarm, and when, counted from when it is up. Not thread-safe. */
 public final class Plan {
   private final List<Step> steps = new ArrayList<>();
+  private @Nullable Plan epilogue;
 
   /**
    * One thing that happens, as a whole.
@@ -65,6 +66,14 @@ public final class Plan {
   @Deprecated
   public Plan during(Duration from, Duration to, Fault fault) {
     return during(from, to, (InjectedFault) fault);
+  }
+
+  /** What happens once the swarm has settled after these steps, counted from then. */
+  Plan epilogue() {
+    if (epilogue == null) {
+      epilogue = new Plan();
+    }
+    return epilogue;
   }
 
   /** The steps, in order of time. */

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The stories that the engine is put through. */
 public final class Scenarios {
@@ -35,28 +36,31 @@ public final class Scenarios {
 
   private Scenarios() {}
 
-  /** All of them. */
+  /** All of them. Each ends with calls of clients, whose history must be linearizable. */
   public static List<Scenario> all() {
-    return List.of(
-        anything(),
-        workloads(),
-        contention(),
-        operations(),
-        moves(),
-        volumes(),
-        updateUnderNodeLoss(),
-        leaderLossDuringUpdate(),
-        drainDuringPartition(),
-        flappingNode(),
-        rescheduleStorm(),
-        addressExhaustion(),
-        roleChanges(),
-        convergence(),
-        ClusterStory.scenario(),
-        TransactionsStory.scenario(),
-        releases(),
-        forwarded(anything()),
-        forwarded(operations()));
+    Stream<Scenario> stories =
+        Stream.of(
+            anything(),
+            workloads(),
+            contention(),
+            operations(),
+            moves(),
+            volumes(),
+            updateUnderNodeLoss(),
+            leaderLossDuringUpdate(),
+            drainDuringPartition(),
+            flappingNode(),
+            rescheduleStorm(),
+            addressExhaustion(),
+            roleChanges(),
+            convergence(),
+            ClusterStory.scenario(),
+            TransactionsStory.scenario(),
+            releases(),
+            forwarded(anything()),
+            forwarded(operations()));
+    return Stream.concat(stories.map(HistoryStory::after), Stream.of(HistoryStory.scenario()))
+        .toList();
   }
 
   /** The same story with users who ask all managers in turn, so that followers forward writes. */

@@ -99,6 +99,10 @@ public final class Simulation {
       cluster.heal();
       activateNodes(cluster);
       settle(cluster);
+      List<Plan.Step> epilogue = scenario.plan(seed).epilogue().steps();
+      if (!epilogue.isEmpty()) {
+        happen(cluster, epilogue);
+      }
     } catch (InvariantViolation found) {
       violation = found;
     } catch (RuntimeException fault) {

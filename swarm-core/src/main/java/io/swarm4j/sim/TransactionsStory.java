@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -127,7 +128,13 @@ final class TransactionsStory extends Story {
         SimulatedMachine machine = cluster.machine(name);
         Forwarder forwarder = machine.forwarder;
         if (forwarder != null && machine.manager != null && gone.remove(forwarder) == null) {
-          programs.put(forwarder, factory.start(cluster.time(), machine.manager, forwarder));
+          programs.put(
+              forwarder,
+              factory.start(
+                  cluster.time(),
+                  machine.manager,
+                  forwarder,
+                  Objects.requireNonNull(machine.reads)));
         }
       }
       gone.forEach(

@@ -1,5 +1,7 @@
 package io.swarm4j.examples.faults;
 
+import io.swarm4j.sim.internal.Operation.Result;
+import io.swarm4j.sim.internal.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -8,21 +10,29 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Predicate;
 
 /**
- * The load of a run: one writer and one reader for each manager. They do not wait for each other,
- * so a manager whose write hangs is still read from.
+ * The load of a run: for each manager one client that creates objects, one that reads them, and two
+ * that overwrite a few values. They do not wait for each other, so a manager whose write hangs is
+ * still read from.
  */
 final class Clients {
   private static final long WRITE_PAUSE_MILLIS = 50;
   private static final long READ_PAUSE_MILLIS = 20;
 
+  private static final long OVERWRITE_PAUSE_MILLIS = 10;
+
+  /** A manager that is down answers at once, and each such call has an unknown outcome. */
+  private static final long BACKOFF_MILLIS = 1_000;
+
   private final ConfirmedWrites ledger;
+  private final Workload workload;
   private final List<Thread> threads = new ArrayList<>();
   private final AtomicInteger writes = new AtomicInteger();
   private final ReadWriteLock choice = new ReentrantReadWriteLock(true);
-  private Predicate<ManagerProcess> written = any -> true;
+  private volatile Predicate<ManagerProcess> written = any -> true;
   private volatile boolean over;
 
-  Clients(ConfirmedWrites ledger) {
+  Clients(ConfirmedWrites ledger, Workload workload) {
+    this.workload = workload;
     this.ledger = ledger;
   }
 
@@ -33,6 +43,26 @@ final class Clients {
         name + "-reader",
         READ_PAUSE_MILLIS,
         () -> ledger.read(name, write -> manager.ask("has " + write)));
+    for (String client : List.of(name + "/1", name + "/2")) {
+      repeat(client, OVERWRITE_PAUSE_MILLIS, () -> overwrite(client, manager));
+    }
+  }
+
+  private void overwrite(String client, ManagerProcess manager) throws InterruptedException {
+    Workload.Invocation call = workload.begin(client, written.test(manager));
+    String answer = manager.ask(RegisterCalls.command(call.operation()));
+    Result result = RegisterCalls.result(answer);
+    workload.end(call, result);
+    if (answer.startsWith(RegisterCalls.UNEXPECTED)) {
+      ledger.violation(
+          client + " " + call.operation().kind() + " " + call.operation() + ": " + answer);
+    } else if (result.equals(Result.UNKNOWN)) {
+      Thread.sleep(BACKOFF_MILLIS);
+    }
+  }
+
+  private interface Request {
+    void run() throws InterruptedException;
   }
 
   private void write(String name, ManagerProcess manager) {
@@ -52,7 +82,7 @@ final class Clients {
     }
   }
 
-  private void repeat(String name, long pauseMillis, Runnable request) {
+  private void repeat(String name, long pauseMillis, Request request) {
     Thread thread =
         new Thread(
             () -> {

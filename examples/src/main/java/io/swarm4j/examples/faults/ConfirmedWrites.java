@@ -1,5 +1,7 @@
 package io.swarm4j.examples.faults;
 
+import io.swarm4j.sim.internal.Operation.Status;
+import io.swarm4j.sim.internal.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +15,7 @@ final class ConfirmedWrites {
   private final Set<String> stale = new TreeSet<>();
   private int unknown;
   private int reads;
+  private String overwrites = "";
 
   synchronized void confirm(String write) {
     confirmed.add(write);
@@ -65,6 +68,21 @@ final class ConfirmedWrites {
     }
   }
 
+  /** Checks the history of the clients that have overwritten values. */
+  synchronized void check(Workload workload) {
+    violations.addAll(workload.violations());
+    long answered =
+        workload.count(Status.VALUE) + workload.count(Status.DONE) + workload.count(Status.REFUSED);
+    if (answered == 0) {
+      violations.add("no call that overwrites a value was answered");
+    }
+    overwrites =
+        answered
+            + " calls on registers answered, "
+            + workload.count(Status.UNKNOWN)
+            + " with an unknown outcome: ";
+  }
+
   synchronized boolean isSound() {
     return violations.isEmpty();
   }
@@ -75,7 +93,10 @@ final class ConfirmedWrites {
         + unknown
         + " of unknown fate, "
         + reads
-        + " reads answered, "
-        + (violations.isEmpty() ? "none lost, no stale read" : String.join("\n", violations));
+        + " reads answered; "
+        + overwrites
+        + (violations.isEmpty()
+            ? "none lost, no stale read, linearizable"
+            : String.join("\n", violations));
   }
 }

@@ -1,5 +1,8 @@
 package io.swarm4j.examples.faults;
 
+import io.swarm4j.sim.internal.Operation;
+import io.swarm4j.sim.internal.Workload;
+import io.swarm4j.time.Chance;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Three managers, written to and read from all the time, while one after another is killed,
  * stopped, cut off, or has no room or a slow disk. Each read must show the newest write that was
- * confirmed before it, and after each fault all managers must have that write.
+ * confirmed before it, and after each fault all managers must have that write. The history of the
+ * clients that overwrite values must be linearizable.
  */
 final class FaultRun implements AutoCloseable {
   private static final int MANAGERS = 3;
@@ -40,7 +44,8 @@ final class FaultRun implements AutoCloseable {
   private final boolean onlyPauses;
   private final Consumer<String> log;
   private final ConfirmedWrites ledger = new ConfirmedWrites();
-  private final Clients clients = new Clients(ledger);
+  private final Workload workload;
+  private final Clients clients;
   private final List<ManagerProcess> managers = new ArrayList<>();
   private final boolean privileged = Switchboard.isPossible();
   private @Nullable Switchboard network;
@@ -67,6 +72,8 @@ final class FaultRun implements AutoCloseable {
   FaultRun(Path directory, long seed, boolean onlyPauses, Consumer<String> log) {
     this.directory = directory;
     this.random = new Random(seed);
+    this.workload = new Workload(List.of(Operation.Kind.values()), Chance.seeded(seed));
+    this.clients = new Clients(ledger, workload);
     this.onlyPauses = onlyPauses;
     this.log = log;
   }
@@ -87,8 +94,13 @@ final class FaultRun implements AutoCloseable {
           strike(kind);
         }
       }
+      if (!workload.violations().isEmpty()) {
+        break;
+      }
     }
     clients.stop();
+    Files.write(directory.resolve("history.txt"), workload.history());
+    ledger.check(workload);
     for (int number = 1; number <= MANAGERS; number++) {
       String all = managers.get(number - 1).require("all");
       ledger.check("manager " + number, new TreeSet<>(Set.of(all.split(","))));

@@ -13,7 +13,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Runs three managers as processes, kills, stops and cuts them off, fills and slows down"
-            + " their disks, and checks that no confirmed write is lost and no read is stale.",
+            + " their disks, and checks that no confirmed write is lost, no read is stale, and the"
+            + " history of all calls is linearizable.",
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {"0:nothing was lost", "1:something was", "2:wrong usage"})
 public final class FaultsCommand implements Callable<Integer> {
@@ -40,7 +41,7 @@ public final class FaultsCommand implements Callable<Integer> {
     }
     System.out.println(ledger.report());
     if (!ledger.isSound()) {
-      System.out.println("the managers' data and logs are in " + directory);
+      System.out.println("the managers' data, their logs and the history are in " + directory);
       return 1;
     }
     new DataFolder(directory).close();

@@ -1,5 +1,6 @@
 package io.swarm4j.examples.faults;
 
+import io.swarm4j.internal.api.Registers;
 import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NotFoundException;
@@ -78,6 +79,7 @@ final class ManagerProgram {
               .create(new ConfigSpec(words.get(1), Map.of(), Payload.of("x"), false))
               .id()
               .toString();
+      case "call" -> RegisterCalls.perform(Registers.of(node.swarm(), "m1"), words);
       case "has" -> String.valueOf(has(words.get(1)));
       case "all" ->
           node.swarm().configs().list().stream()

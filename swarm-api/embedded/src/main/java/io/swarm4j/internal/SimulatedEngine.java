@@ -2,11 +2,14 @@ package io.swarm4j.internal;
 
 import io.swarm4j.Convergence;
 import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.ReadBarrier;
 import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.Readmission;
+import io.swarm4j.internal.api.Registers;
 import io.swarm4j.internal.assembly.Components;
+import io.swarm4j.internal.assembly.ReplicaBackend;
 import io.swarm4j.internal.assembly.StoryPlatform;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.PlacementModels;
@@ -28,6 +31,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.scheduler.PlacementOptions;
 import io.swarm4j.sim.Invariant;
 import io.swarm4j.sim.SimulatedParts;
+import io.swarm4j.sim.internal.RegisterClient;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
@@ -41,7 +45,10 @@ import java.util.Set;
 
 /** Supplies the simulator with the production reconcilers, admission rules and invariants. */
 public final class SimulatedEngine
-    implements SimulatedParts, SimulatedApplication, SimulatedPlatform.Factory {
+    implements SimulatedParts,
+        SimulatedApplication,
+        SimulatedPlatform.Factory,
+        RegisterClient.Factory {
   /** Room for a million tasks, and no part of the pools of overlays. */
   private static final String INGRESS = "172.16.0.0/12";
 
@@ -95,8 +102,16 @@ public final class SimulatedEngine
   }
 
   @Override
-  public SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder) {
-    return new StoryPlatform(time, manager, forwarder);
+  public SimulatedPlatform start(
+      Time time, Manager manager, Forwarder forwarder, ReadBarrier reads) {
+    return new StoryPlatform(time, new ReplicaBackend(manager, forwarder, reads));
+  }
+
+  @Override
+  public RegisterClient connect(
+      Time time, Manager manager, Forwarder forwarder, ReadBarrier reads, String node) {
+    ReplicaBackend backend = new ReplicaBackend(manager, forwarder, reads);
+    return Registers.of(time, backend, backend, node);
   }
 
   @Override

@@ -15,7 +15,7 @@ public interface SimulatedPlatform extends AutoCloseable {
 
   /** The parts of a simulation implement it if they know transactions, which the core does not. */
   interface Factory {
-    SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder);
+    SimulatedPlatform start(Time time, Manager manager, Forwarder forwarder, ReadBarrier reads);
 
     /**
      * What is wrong with a committed state, in words.

@@ -154,11 +154,19 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
 
   @Override
   public long put(String name, T value) {
+    return putting(name, value).join();
+  }
+
+  TransactCall putting(String name, T value) {
     return write(tx -> tx.put(this, name, value, true));
   }
 
   @Override
   public long put(String name, long version, T value) {
+    return putting(name, version, value).join();
+  }
+
+  TransactCall putting(String name, long version, T value) {
     return write(
         tx -> {
           requireVersion(name, version, tx.read(this, name));
@@ -168,16 +176,21 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
 
   @Override
   public void remove(String name) {
-    write(tx -> tx.remove(this, name));
+    removing(name).join();
+  }
+
+  TransactCall removing(String name) {
+    return write(tx -> tx.remove(this, name));
   }
 
   @Override
   public void remove(String name, long version) {
     write(
-        tx -> {
-          requireVersion(name, version, tx.read(this, name));
-          tx.remove(this, name);
-        });
+            tx -> {
+              requireVersion(name, version, tx.read(this, name));
+              tx.remove(this, name);
+            })
+        .join();
   }
 
   private void requireVersion(String name, long version, @Nullable StoredRecord present) {
@@ -190,8 +203,8 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     }
   }
 
-  private long write(Consumer<TransactionApi> work) {
-    return TransactCall.anonymous(host, work).join();
+  private TransactCall write(Consumer<TransactionApi> work) {
+    return TransactCall.anonymous(host, work);
   }
 
   @Override

@@ -2,27 +2,18 @@ package io.swarm4j.internal.assembly;
 
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
-import io.swarm4j.agent.Runtime;
-import io.swarm4j.agent.protocol.NodeStreams;
-import io.swarm4j.assembly.internal.Forwarder;
-import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
-import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
-import io.swarm4j.internal.NodeAccess;
-import io.swarm4j.internal.StateAccess;
 import io.swarm4j.internal.api.ControllerHost;
 import io.swarm4j.internal.api.RecordsApi;
 import io.swarm4j.internal.api.TransactCall;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoredRecord;
-import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
@@ -35,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** The program of the simulator's story about transactions, and what must hold of its records. */
 public final class StoryPlatform implements SimulatedPlatform {
@@ -51,31 +41,7 @@ public final class StoryPlatform implements SimulatedPlatform {
   private final Records<Integer> apps;
   private final Records<Integer> commits;
 
-  /** Reads the manager's own replica and writes through its forwarder, as a node does. */
-  private record Backend(Manager manager, Forwarder forwarder) implements StateAccess, NodeAccess {
-    @Override
-    public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
-      return forwarder.submit(context, request);
-    }
-
-    @Override
-    public boolean isLed() {
-      return manager.isEstablished();
-    }
-
-    @Override
-    public NodeStreams streams() {
-      return manager.dispatcher().streams();
-    }
-
-    @Override
-    public Map<NodeId, Runtime> runtimes() {
-      return Map.of();
-    }
-  }
-
-  public StoryPlatform(Time time, Manager manager, Forwarder forwarder) {
-    Backend backend = new Backend(manager, forwarder);
+  public StoryPlatform(Time time, ReplicaBackend backend) {
     EngineOptions options = EngineOptions.named("platform", time).build();
     this.loop = time.newLoop("platform");
     this.host = new Host(options, loop, backend, backend, NetworkAccess.NONE).confined();

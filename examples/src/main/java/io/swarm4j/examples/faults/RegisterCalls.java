@@ -1,0 +1,62 @@
+package io.swarm4j.examples.faults;
+
+import io.swarm4j.sim.internal.Operation;
+import io.swarm4j.sim.internal.Operation.Result;
+import io.swarm4j.sim.internal.RegisterClient;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+
+/** The calls on registers and their results, as lines between a run and its managers. */
+final class RegisterCalls {
+  /** Begins the answer to a call that has got an error which it must never get. */
+  static final String UNEXPECTED = "OK unexpected";
+
+  private RegisterCalls() {}
+
+  static String command(Operation call) {
+    return "call "
+        + call.kind()
+        + " "
+        + call.name()
+        + " "
+        + call.type()
+        + " "
+        + call.value()
+        + " "
+        + text(call.seen());
+  }
+
+  /** Carries a command out; in the manager's process. */
+  static String perform(RegisterClient manager, List<String> words) {
+    Operation call =
+        new Operation(
+            Operation.Kind.valueOf(words.get(1)),
+            words.get(2),
+            Operation.Type.valueOf(words.get(3)),
+            Integer.parseInt(words.get(4)),
+            parse(words.subList(5, 8)));
+    try {
+      return text(manager.perform(call).toCompletableFuture().join());
+    } catch (CompletionException failure) {
+      return "unexpected " + String.valueOf(failure.getCause()).replace('\n', ' ');
+    }
+  }
+
+  /** What a manager's answer says; a process that has ended says nothing. */
+  static Result result(String answer) {
+    return answer.startsWith("OK") && !answer.startsWith(UNEXPECTED)
+        ? parse(List.of(answer.split(" ")).subList(1, 4))
+        : Result.UNKNOWN;
+  }
+
+  private static String text(Result result) {
+    return result.status() + " " + result.value() + " " + result.version();
+  }
+
+  private static Result parse(List<String> words) {
+    return new Result(
+        Operation.Status.valueOf(words.get(0)),
+        Integer.parseInt(words.get(1)),
+        Long.parseLong(words.get(2)));
+  }
+}

@@ -1,0 +1,44 @@
+package io.swarm4j.internal.assembly;
+
+import io.swarm4j.agent.Runtime;
+import io.swarm4j.agent.protocol.NodeStreams;
+import io.swarm4j.assembly.internal.Forwarder;
+import io.swarm4j.assembly.internal.ReadBarrier;
+import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.NodeAccess;
+import io.swarm4j.internal.StateAccess;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.store.Transaction;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** Reads a simulated manager's own replica and writes through its forwarder, as a node does. */
+public record ReplicaBackend(Manager manager, Forwarder forwarder, ReadBarrier reads)
+    implements StateAccess, NodeAccess {
+  @Override
+  public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
+    return forwarder.submit(context, request);
+  }
+
+  @Override
+  public CompletionStage<?> caughtUp() {
+    return reads.caughtUp();
+  }
+
+  @Override
+  public boolean isLed() {
+    return manager.isEstablished();
+  }
+
+  @Override
+  public NodeStreams streams() {
+    return manager.dispatcher().streams();
+  }
+
+  @Override
+  public Map<NodeId, Runtime> runtimes() {
+    return Map.of();
+  }
+}
