@@ -23,11 +23,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.util.SizeInBytes;
 
 /**
  * What the directory of a manager that does not run holds: snapshot and all entries behind it,
@@ -116,7 +113,7 @@ final class DiskState {
         last = LogFiles.lastEntryOf(snapshot);
       }
       for (LogSegmentPath segment : files.segments()) {
-        read(segment);
+        LogFiles.read(segment, this::apply);
       }
     } catch (OverlappingFileLockException ownProcess) {
       throw running();
@@ -134,20 +131,6 @@ final class DiskState {
       membersIndex = entry.getIndex();
       members.clear();
       configuration.getPeersList().forEach(peer -> members.add(peer.getId().toStringUtf8()));
-    }
-  }
-
-  private void read(LogSegmentPath segment) throws IOException {
-    try {
-      LogSegment.readSegmentFile(
-          segment.getPath().toFile(),
-          segment.getStartEnd(),
-          SizeInBytes.valueOf(RatisSettings.LONGEST_ENTRY),
-          CorruptionPolicy.EXCEPTION,
-          null,
-          this::apply);
-    } catch (IOException | IllegalStateException damage) {
-      throw Damage.of(segment.getPath(), damage);
     }
   }
 

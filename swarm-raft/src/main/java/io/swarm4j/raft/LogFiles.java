@@ -1,17 +1,24 @@
 package io.swarm4j.raft;
 
 import io.swarm4j.store.CorruptDataException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Properties;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
 import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.util.SizeInBytes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +30,18 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest one; null if there is none
  * @param segments in order
  * @param configuration the last entry with members that was applied; null if there is none
+ * @param end the last entry that can be read
  */
 record LogFiles(
-    @Nullable Path snapshot, List<LogSegmentPath> segments, @Nullable LogEntryProto configuration) {
+    @Nullable Path snapshot,
+    List<LogSegmentPath> segments,
+    @Nullable LogEntryProto configuration,
+    End end) {
 
   static final String SNAPSHOTS = "sm";
   static final String ENTRIES = "current";
-  private static final String VOTES = "raft-meta";
+  static final String VOTES = "raft-meta";
+  static final String CONFIGURATION = VOTES + ".conf";
   private static final String CHECKSUM = ".md5";
 
   /** Where Ratis keeps the former snapshots while it installs one that has arrived. */
@@ -44,9 +56,17 @@ record LogFiles(
       Pattern.compile("snapshot\\.\\d{1,18}_\\d{1,18}(\\.md5)?(\\.tmp)?");
 
   /**
-   * Lists the folder of a member that has been started before. Changes nothing.
+   * Where a log ends.
    *
-   * @throws CorruptDataException if a file is unknown or missing, naming it
+   * @param index -1 if it has no entry
+   * @param file the segment or snapshot with that entry, within the group's folder
+   */
+  record End(long index, String file) {}
+
+  /**
+   * Lists and reads the folder of a member that has been started before. Changes nothing.
+   *
+   * @throws CorruptDataException if a file is unknown, missing or damaged, naming it
    */
   static LogFiles of(Path group) throws IOException {
     Path entries = group.resolve(ENTRIES);
@@ -57,24 +77,93 @@ record LogFiles(
     }
     known(group, IN_GROUP);
     List<LogSegmentPath> segments = new ArrayList<>();
+    Path empty = null;
     for (Path file : known(entries, IN_ENTRIES)) {
-      if (FileTrees.name(file).startsWith("log_")) {
+      if (FileTrees.name(file).startsWith("log_inprogress") && Files.size(file) == 0) {
+        empty = file; // as a crash may leave it; Ratis would delete it at sight
+      } else if (FileTrees.name(file).startsWith("log_")) {
         segments.add(LogSegmentPath.matchLogSegment(file));
       }
     }
     segments.sort(Comparator.comparing(LogSegmentPath::getStartEnd));
+    Path snapshot = newestSnapshot(snapshotFolder(group));
+    requireVotes(entries.resolve(VOTES));
     LogFiles files =
         new LogFiles(
-            newestSnapshot(snapshotFolder(group)),
+            snapshot,
             segments,
-            configuration(entries.resolve(VOTES + ".conf")));
-    files.requireNoGap(group);
+            configuration(entries.resolve(CONFIGURATION)),
+            end(group, snapshot, segments));
+    try {
+      files.requireNoGap(group);
+    } catch (CorruptDataException gap) {
+      throw empty == null ? gap : Damage.of(empty, new IOException("it is empty", gap));
+    }
+    CleanStop.verify(group, files.end);
     return files;
   }
 
   /** Whether Ratis has begun to use a folder for a group. */
   static boolean isGroupWithVotes(Path folder) {
     return Files.exists(folder.resolve(ENTRIES).resolve(VOTES));
+  }
+
+  private static void requireVotes(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    try {
+      Properties votes = new Properties();
+      votes.load(new ByteArrayInputStream(bytes));
+      if (!votes.getProperty("term", "").matches("\\d{1,18}") || !votes.containsKey("votedFor")) {
+        throw new IOException("it lacks the term or the vote");
+      }
+    } catch (IOException | IllegalArgumentException damage) {
+      throw Damage.of(file, damage);
+    }
+  }
+
+  /** Ratis takes a closed segment that is cut short with a warning, and deletes an empty one. */
+  private static End end(Path group, @Nullable Path snapshot, List<LogSegmentPath> segments) {
+    End end =
+        snapshot == null
+            ? new End(-1, ENTRIES)
+            : new End(lastEntryOf(snapshot).getIndex(), group.relativize(snapshot).toString());
+    for (LogSegmentPath segment : segments) {
+      long[] bounds = bounds(segment);
+      long last = bounds[0] + read(segment, entry -> {}) - 1;
+      if (bounds.length > 1 && last < bounds[1]) {
+        throw Damage.of(segment.getPath(), new IOException("it ends with entry " + last));
+      }
+      if (last > end.index) {
+        end = new End(last, group.relativize(segment.getPath()).toString());
+      }
+    }
+    return end;
+  }
+
+  /** Of log_FIRST-LAST, or of log_inprogress_FIRST. */
+  private static long[] bounds(LogSegmentPath segment) {
+    return Stream.of(FileTrees.name(segment.getPath()).replaceFirst("\\D+", "").split("-", -1))
+        .mapToLong(Long::parseLong)
+        .toArray();
+  }
+
+  /**
+   * Reads the entries of a segment, and returns their number.
+   *
+   * @throws CorruptDataException if it is damaged, naming it
+   */
+  static int read(LogSegmentPath segment, Consumer<LogEntryProto> entries) {
+    try {
+      return LogSegment.readSegmentFile(
+          segment.getPath().toFile(),
+          segment.getStartEnd(),
+          SizeInBytes.valueOf(RatisSettings.LONGEST_ENTRY),
+          CorruptionPolicy.EXCEPTION,
+          null,
+          entries);
+    } catch (IOException | IllegalStateException damage) {
+      throw Damage.of(segment.getPath(), damage);
+    }
   }
 
   /** Whether a group's folder has more than what Ratis writes before its first vote or entry. */
@@ -152,16 +241,15 @@ record LogFiles(
   private void requireNoGap(Path group) {
     long next = snapshot == null ? 0 : lastEntryOf(snapshot).getIndex() + 1;
     for (LogSegmentPath segment : segments) {
-      // log_FIRST-LAST, or log_inprogress_FIRST
-      String[] bounds = FileTrees.name(segment.getPath()).replaceFirst("\\D+", "").split("-", -1);
-      long first = Long.parseLong(bounds[0]);
+      long[] bounds = bounds(segment);
+      long first = bounds[0];
       if (first > next) {
         throw missingEntries(group, next, first - 1);
       }
       if (bounds.length == 1) {
         return;
       }
-      next = Math.max(next, Long.parseLong(bounds[1]) + 1);
+      next = Math.max(next, bounds[1] + 1);
     }
     // Without a term it has come with a snapshot, which may never have been installed.
     if (configuration != null && configuration.getTerm() > 0 && configuration.getIndex() >= next) {

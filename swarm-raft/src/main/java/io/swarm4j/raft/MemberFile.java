@@ -7,6 +7,7 @@ import io.swarm4j.model.UnknownLevelException;
 import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
+import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
@@ -57,7 +58,7 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
         }
         return Optional.empty();
       }
-      String[] lines = Files.readString(file).split("\n", -1);
+      String[] lines = verified(file).split("\n", -1);
       List<String> founders = lines[2].isEmpty() ? List.of() : List.of(lines[2].split(" "));
       int level = lines[3].isEmpty() ? FeatureLevel.FIRST : Integer.parseInt(lines[3]);
       return Optional.of(new MemberFile(lines[0], UUID.fromString(lines[1]), founders, level));
@@ -73,6 +74,15 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
     }
   }
 
+  private static String verified(Path file) throws IOException {
+    String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    try {
+      return TextChecksum.verify(text);
+    } catch (IOException damage) {
+      throw Damage.of(file, damage);
+    }
+  }
+
   /** Whether the file is known not to be there; one that cannot be read just now is not missing. */
   static boolean isMissing(Path directory) {
     return Files.notExists(directory.resolve(NAME));
@@ -81,16 +91,17 @@ record MemberFile(String id, UUID group, List<String> founders, int featureLevel
   void write(Path directory) {
     try {
       Files.createDirectories(directory);
-      SafeFile.write(
-          directory.resolve(NAME),
+      String text =
           String.join(
-                  "\n",
-                  id,
-                  group.toString(),
-                  String.join(" ", founders),
-                  String.valueOf(featureLevel),
-                  "")
-              .getBytes(StandardCharsets.UTF_8));
+              "\n",
+              id,
+              group.toString(),
+              String.join(" ", founders),
+              String.valueOf(featureLevel),
+              "");
+      SafeFile.write( // earlier versions read lines by position, so the checksum comes last
+          directory.resolve(NAME),
+          (text + TextChecksum.line(text)).getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
       throw new UnavailableException(
           "the log of manager "

@@ -228,9 +228,10 @@ final class RaftNode implements AutoCloseable {
     }
 
     @Override
-    public void storageOpened() {
+    public void storageOpened() throws IOException {
+      Path folder = GroupFolders.of(options.directory(), options.group());
+      CleanStop.delete(folder);
       if (MemberFile.isMissing(options.directory())) {
-        Path folder = GroupFolders.of(options.directory(), options.group());
         List.of(folder.resolve(LogFiles.ENTRIES), folder).forEach(SafeFile::syncDirectory);
         newMember().write(options.directory());
       }
@@ -523,13 +524,15 @@ final class RaftNode implements AutoCloseable {
     }
     try {
       open.close();
+      if (division == null || lost.get() != null || MemberFile.isMissing(options.directory())) {
+        return;
+      }
       // Only now, lest the others wait for a leader that writes. Within one JVM, entries are
       // repeated by code that is compiled already.
-      if (options.transport() instanceof RaftTransport.Tcp
-          && division != null
-          && lost.get() == null) {
+      if (options.transport() instanceof RaftTransport.Tcp) {
         stateMachine.prepareNextStart();
       }
+      CleanStop.write(GroupFolders.of(options.directory(), options.group()));
     } catch (IOException | RuntimeException failed) {
       LOG.warn("manager {} did not end in good order", options.id(), failed);
     }

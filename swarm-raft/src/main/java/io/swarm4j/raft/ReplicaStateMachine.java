@@ -66,7 +66,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   interface Member {
 
     /** Ratis has opened the storage, and has neither voted nor appended since. */
-    void storageOpened();
+    void storageOpened() throws IOException;
 
     /** An entry is committed. */
     void committed();

@@ -13,6 +13,7 @@ import io.swarm4j.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -158,6 +159,33 @@ class LogFilesTest {
     Files.writeString(folder.resolve(name), "x");
 
     assertRefused(name, "that this version knows");
+  }
+
+  @Test
+  void aLogThatHasLostItsEndSinceACleanStopIsRefusedUntilTheLossIsAccepted() throws IOException {
+    Path newest =
+        files().stream()
+            .filter(file -> file.startsWith(own) && file.toString().contains("log_inprogress"))
+            .findFirst()
+            .orElseThrow();
+    byte[] bytes = Files.readAllBytes(newest);
+    Files.write(newest, Arrays.copyOf(bytes, bytes.length - 1));
+    Path record = folder.resolve("tmp/clean-stop");
+
+    assertRefused(newest + " is cut short", "delete " + record);
+
+    Files.delete(record);
+    assertThat(plan("a").state().serviceNamed("before")).isNotNull();
+  }
+
+  @Test
+  void anEmptySegmentThatACrashHasLeftIsNoDamage() throws IOException {
+    compact("a");
+    Files.createFile(folder.resolve("current/log_inprogress_" + (plan("a").lastIndex() + 1)));
+
+    try (TestManager manager = open()) {
+      assertThat(manager.has("confirmed")).isTrue();
+    }
   }
 
   @Test

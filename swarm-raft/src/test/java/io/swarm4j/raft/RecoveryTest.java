@@ -9,6 +9,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
@@ -225,8 +226,9 @@ class RecoveryTest {
     group.get("a").writeAndAwait(FeatureLevel.LATEST);
     stopAll();
     Path member = directory.resolve("a").resolve("member");
-    assertThat(Files.readAllLines(member)).last().isEqualTo("" + FeatureLevel.LATEST);
-    Files.writeString(member, Files.readString(member).replaceFirst("\\d+\n$", "1000\n"));
+    assertThat(Files.readAllLines(member)).element(3).isEqualTo("" + FeatureLevel.LATEST);
+    String newer = Files.readString(member).replaceFirst("\\d+\n#.*\n$", "1000\n");
+    Files.writeString(member, newer + TextChecksum.line(newer));
     Map<Path, FileTime> before = changes();
 
     assertThatThrownBy(() -> group.restart("a"))

@@ -147,6 +147,7 @@ public final class DurableLog implements Log {
     List<String> name = List.of(file.getFileName().toString());
     return !FileNames.segments(name).isEmpty()
         || !FileNames.snapshots(name).isEmpty()
+        || name.contains(CleanStop.NAME)
         || KeyVault.isPartOfOne(file);
   }
 
@@ -188,6 +189,13 @@ public final class DurableLog implements Log {
               unsnapshotted += bytes.length;
               if (unsnapshotted > snapshotAfter) {
                 snapshotLater(open, target);
+              }
+            });
+    var unused =
+        written.whenComplete(
+            (index, failure) -> {
+              if (failure instanceof StorageException why) {
+                target.failed(why);
               }
             });
     open.append(entry.term(), bytes, written);

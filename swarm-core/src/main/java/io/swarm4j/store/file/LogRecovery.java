@@ -124,6 +124,7 @@ final class LogRecovery {
     long first = segments.isEmpty() ? snapshotIndex + 1 : segments.first();
     try {
       if (segments.isEmpty() && snapshotIndex == 0) {
+        CleanStop.verify(disk, FileNames.segment(first), 0);
         return begin(first);
       }
       if (segments.isEmpty() || first > snapshotIndex + 1) {
@@ -171,6 +172,7 @@ final class LogRecovery {
               newest.nextIndex() - 1,
               snapshotIndex));
     }
+    CleanStop.verify(disk, FileNames.segment(first), lastIndex);
     boolean torn = tail == SegmentReader.Tail.TORN;
     if (torn) {
       tornTail = new Opened.TornTail(newest.file(), newest.position());
@@ -194,6 +196,7 @@ final class LogRecovery {
    * @param first the segment in which the damage is, or behind which one is missing
    */
   private SegmentWriter cutOff(long first) throws IOException {
+    disk.delete(CleanStop.NAME);
     for (long later : newestFirst(segments.tailSet(first + 1))) {
       moveAside(FileNames.segment(later));
       segments.remove(later);

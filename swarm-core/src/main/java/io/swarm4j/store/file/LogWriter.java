@@ -115,6 +115,9 @@ final class LogWriter {
   /** Marks the end of the log and closes it. */
   void close() throws IOException {
     active.close(Frame.Kind.CLOSED, lastIndex, lastTerm);
+    if (lastIndex > 0) {
+      CleanStop.write(disk, lastIndex);
+    }
   }
 
   /** Closes the log as it is. */

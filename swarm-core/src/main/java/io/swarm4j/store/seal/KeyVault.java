@@ -88,7 +88,7 @@ public final class KeyVault {
       return false;
     }
     byte[] file = read(directory.resolve(KEYS));
-    return file.length > Long.BYTES && file[Long.BYTES] == 1;
+    return isWhole(file) && file[Long.BYTES] == 1; // else opening it names the damage
   }
 
   /**
@@ -104,9 +104,7 @@ public final class KeyVault {
     if (in.capacity() >= LEAST_BYTES) {
       Magic.requireKnownVersion(file.toString(), in.getLong(0), MAGIC);
     }
-    if (in.capacity() < LEAST_BYTES
-        || in.getLong(0) != MAGIC
-        || in.getInt(in.capacity() - Integer.BYTES) != checksum(in.array())) {
+    if (!isWhole(in.array()) || in.getLong(0) != MAGIC) {
       throw new CorruptDataException(
           file
               + " is damaged, and without it nothing of this manager's log can be read; restore"
@@ -121,6 +119,11 @@ public final class KeyVault {
     return new KeyVault(directory, decrypt(in, key, locked, file), key, locked);
   }
 
+  private static boolean isWhole(byte[] file) {
+    return file.length >= LEAST_BYTES
+        && ByteBuffer.wrap(file).getInt(file.length - Integer.BYTES) == checksum(file);
+  }
+
   private static KeyRing decrypt(ByteBuffer file, byte[] key, boolean locked, Path name) {
     byte[] nonce = new byte[NONCE_BYTES];
     file.get(HEADER_BYTES, nonce);
@@ -128,11 +131,16 @@ public final class KeyVault {
     try {
       Cipher cipher = cipher(Cipher.DECRYPT_MODE, key, nonce, locked);
       return KeyRing.parse(cipher.doFinal(file.array(), at, file.capacity() - at - Integer.BYTES));
-    } catch (GeneralSecurityException refused) {
+    } catch (GeneralSecurityException | IllegalArgumentException refused) {
       if (locked) {
         throw LockedException.wrongKey();
       }
-      throw new CorruptDataException(name + " does not fit its key " + KEY_OF_KEYS, refused);
+      throw new CorruptDataException(
+          name.resolveSibling(KEY_OF_KEYS)
+              + " is damaged, or not the key of "
+              + name
+              + "; restore both files, or move the directory aside and let the manager join again",
+          refused);
     }
   }
 

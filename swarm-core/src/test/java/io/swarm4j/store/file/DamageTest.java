@@ -74,10 +74,29 @@ class DamageTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void truncationAnywhereInTheLastRecordLosesThatRecordOnly(boolean closed) throws IOException {
-    writeRecords(5, closed);
+  @Test
+  void aClosedLogThatLacksAnyPartOfARecordIsRefusedUntilItIsSalvaged() throws IOException {
+    writeRecords(5, true);
+    openWriter().abandon(); // a later crash changes nothing
+    int lastEnds = FileHeader.BYTES;
+    for (int i = 0; i < 5; i++) {
+      lastEnds += Frame.size(text(i).length());
+    }
+    for (int length = 0; length < lastEnds; length++) {
+      FakeDisk cut = disk.copy();
+      cut.put(FIRST, Arrays.copyOf(disk.get(FIRST), length));
+
+      assertThat(catchThrowable(() -> open(cut, OPTIONS)))
+          .isInstanceOf(CorruptDataException.class)
+          .hasMessageContaining(FIRST);
+      long kept = open(cut, SALVAGE).lastIndex();
+      assertThat(open(cut, OPTIONS).lastIndex()).isEqualTo(kept).isLessThan(5);
+    }
+  }
+
+  @Test
+  void truncationAnywhereInTheLastRecordAfterACrashLosesThatRecordOnly() throws IOException {
+    writeRecords(5, false);
     byte[] whole = disk.get(FIRST);
     int lastBegins = FileHeader.BYTES;
     for (int i = 0; i < 4; i++) {
@@ -420,7 +439,7 @@ class DamageTest {
     writer.dropThrough(20);
     writer.close();
     List<String> names = disk.list();
-    assertThat(names).hasSize(3);
+    assertThat(names).hasSize(4);
     Chance chance = Chance.seeded(10);
     Mutations.repeat(
         500,

@@ -158,6 +158,7 @@ class DurableLogTest {
 
   /** Gives the log's files the names that 0.2.0 gave them under a locale with this zero. */
   private void localize(char zero) throws Exception {
+    Files.deleteIfExists(directory.resolve(CleanStop.NAME)); // that version wrote none
     for (String name : files()) {
       if (name.matches("(segment|snapshot)-[0-9]+\\..*")) {
         StringBuilder other = new StringBuilder();
@@ -173,6 +174,7 @@ class DurableLogTest {
   private void liveLocalized(char zero, String name, int services, boolean snapshot)
       throws Exception {
     OpenOptions options = OpenOptions.defaults();
+    Files.deleteIfExists(directory.resolve(CleanStop.NAME));
     Path hidden = Files.createDirectories(directory.resolve("hidden"));
     try (Stream<Path> all = Files.list(directory)) {
       for (Path file : all.filter(each -> each.toString().matches(".*\\.(log|snap)")).toList()) {

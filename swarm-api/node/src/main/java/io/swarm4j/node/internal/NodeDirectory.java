@@ -9,6 +9,7 @@ import io.swarm4j.security.Trust;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.file.DirectoryLock;
 import io.swarm4j.store.file.StorageException;
+import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
@@ -252,7 +253,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   public void save(Places places) {
-    replace(PLACES, "# written by Swarm4J\n" + places.text());
+    replace(PLACES, places.text());
   }
 
   private static List<String> list(String text) {
@@ -369,7 +370,7 @@ public final class NodeDirectory implements AutoCloseable {
   public void save(Memory memory) {
     replace(
         STATE,
-        "# written by Swarm4J\nformat=1\nhostname="
+        "format=1\nhostname="
             + memory.hostname()
             + "\naddress="
             + memory.address()
@@ -446,13 +447,13 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   private static String read(Path file) throws IOException {
-    return Files.readString(file, StandardCharsets.UTF_8);
+    return TextChecksum.verify(Files.readString(file, StandardCharsets.UTF_8));
   }
 
   private synchronized void replace(String name, String text) {
     Path target = path.resolve(name);
     try {
-      SafeFile.write(target, text.getBytes(StandardCharsets.UTF_8));
+      SafeFile.write(target, (TextChecksum.line(text) + text).getBytes(StandardCharsets.UTF_8));
     } catch (IOException failed) {
       throw new StorageException(
           "cannot write "

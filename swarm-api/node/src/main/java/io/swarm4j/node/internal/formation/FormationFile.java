@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.store.file.StorageException;
+import io.swarm4j.store.internal.TextChecksum;
 import io.swarm4j.store.seal.SafeFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -14,7 +15,7 @@ import java.util.Properties;
 
 /**
  * How far a member has come in forming its cluster, and with which list. A node that has a state
- * but not this file, or cannot make sense of it, counts as formed: that state is never given up.
+ * but not this file counts as formed: that state is never given up.
  *
  * @param directory the node's data directory
  */
@@ -36,9 +37,9 @@ public record FormationFile(Path directory) {
   }
 
   public void save(Phase phase, MemberList members) {
-    String text = "# written by Swarm4J\nphase=" + phase + "\nmembers=" + members + "\n";
+    String text = "phase=" + phase + "\nmembers=" + members + "\n";
     try {
-      SafeFile.write(file(), text.getBytes(UTF_8));
+      SafeFile.write(file(), (TextChecksum.line(text) + text).getBytes(UTF_8));
     } catch (IOException failed) {
       throw unusable(failed);
     }
@@ -56,11 +57,17 @@ public record FormationFile(Path directory) {
     Properties read = new Properties();
     try {
       if (Files.exists(file())) {
-        read.load(new StringReader(Files.readString(file(), UTF_8)));
+        read.load(new StringReader(TextChecksum.verify(Files.readString(file(), UTF_8))));
       }
       return read;
     } catch (IOException | IllegalArgumentException failed) {
-      throw unusable(failed);
+      throw new StorageException(
+          file()
+              + " cannot be read: "
+              + failed.getMessage()
+              + "; if this member has been part of a formed cluster, delete the file, else empty the"
+              + " data directory",
+          failed);
     }
   }
 

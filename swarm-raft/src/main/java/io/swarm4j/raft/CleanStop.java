@@ -1,0 +1,101 @@
+package io.swarm4j.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.store.CorruptDataException;
+import io.swarm4j.store.internal.TextChecksum;
+import io.swarm4j.store.seal.SafeFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Records at a clean stop where a group's log ends, and checksums of the files that have none.
+ * Without it, a log that was cut short looks like one whose last write was interrupted.
+ *
+ * <p>The record holds until the next start. It is kept in the folder that every version empties
+ * then, so that a version which does not know it leaves no stale one.
+ */
+final class CleanStop {
+
+  private static final List<String> WITHOUT_CHECKSUM =
+      List.of(LogFiles.VOTES, LogFiles.CONFIGURATION);
+
+  private CleanStop() {}
+
+  private static Path file(Path group) {
+    return group.resolve("tmp").resolve("clean-stop");
+  }
+
+  /** To be called once Ratis has closed the log. */
+  static void write(Path group) throws IOException {
+    FileTrees.sync(group.resolve(LogFiles.ENTRIES));
+    LogFiles.End end = LogFiles.of(group).end();
+    StringBuilder text = new StringBuilder(end.index() + "\n" + end.file() + "\n");
+    for (String name : WITHOUT_CHECKSUM) {
+      text.append(checksum(group.resolve(LogFiles.ENTRIES).resolve(name))).append('\n');
+    }
+    Files.createDirectories(file(group).getParent());
+    SafeFile.write(file(group), (TextChecksum.line(text.toString()) + text).getBytes(UTF_8));
+    SafeFile.syncDirectory(group);
+  }
+
+  /** To be called before Ratis changes the log. */
+  static void delete(Path group) throws IOException {
+    if (Files.deleteIfExists(file(group))) {
+      SafeFile.syncDirectory(group.resolve("tmp"));
+    }
+  }
+
+  /**
+   * Compares a group's files with the record, if there is one.
+   *
+   * @throws CorruptDataException if entries are lost or a file has changed, naming it
+   */
+  static void verify(Path group, LogFiles.End now) throws IOException {
+    Path file = file(group);
+    if (Files.notExists(file)) {
+      return;
+    }
+    List<String> lines = read(file);
+    long last = Long.parseLong(lines.get(0));
+    if (now.index() < last) {
+      throw new CorruptDataException(
+          String.format(
+              Locale.ROOT,
+              "%s is cut short, damaged or missing: the log ends with entry %d, but ended with"
+                  + " entry %d when the manager stopped. Bring the file back, or move the manager's"
+                  + " data directory aside and let it join again, or restore a backup. If there is"
+                  + " no other manager and no backup, delete %s to accept the loss",
+              group.resolve(lines.get(1)),
+              now.index(),
+              last,
+              file));
+    }
+    for (int i = 0; i < WITHOUT_CHECKSUM.size(); i++) {
+      Path other = group.resolve(LogFiles.ENTRIES).resolve(WITHOUT_CHECKSUM.get(i));
+      if (!checksum(other).equals(lines.get(2 + i))) {
+        throw Damage.of(other, new IOException("it is not as it was when the manager stopped"));
+      }
+    }
+  }
+
+  private static List<String> read(Path file) throws IOException {
+    String content = new String(Files.readAllBytes(file), UTF_8);
+    try {
+      String text = TextChecksum.verify(content);
+      if (text.equals(content)) {
+        throw new IOException("it has no checksum");
+      }
+      return text.lines().toList();
+    } catch (IOException damage) {
+      throw Damage.of(file, damage);
+    }
+  }
+
+  private static String checksum(Path file) throws IOException {
+    return Files.exists(file) ? TextChecksum.of(Files.readAllBytes(file)) : "none";
+  }
+}
