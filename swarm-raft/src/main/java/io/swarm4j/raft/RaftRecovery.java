@@ -7,6 +7,7 @@ import io.swarm4j.raft.internal.ratis.GroupFolders;
 import io.swarm4j.store.CorruptDataException;
 import io.swarm4j.store.NewerDataException;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.store.seal.FileErrors;
 import io.swarm4j.store.seal.KeyRing;
 import io.swarm4j.store.seal.KeyVault;
@@ -27,7 +28,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 
-/** What helps when a majority of the managers is lost, or all of them. Managers must not run. */
+/**
+ * What helps when a majority of the managers is lost, or all of them. Managers must not run.
+ *
+ * <p>A state that continues from here skips to a revision above all that were lost with it.
+ */
 public final class RaftRecovery {
 
   private RaftRecovery() {}
@@ -71,7 +76,13 @@ public final class RaftRecovery {
     Path workshop = plan.directory().resolve("recovery.tmp");
     try {
       FileTrees.delete(workshop);
-      Seeding.seed(workshop, plan.survivor(), group, keys.ring(), plan.state(), time);
+      Seeding.seed(
+          workshop,
+          plan.survivor(),
+          group,
+          keys.ring(),
+          Epochs.begin(plan.state(), time.now()),
+          time);
       Files.move(
           workshop.resolve(group.toString()),
           GroupFolders.ready(plan.directory(), group),
@@ -171,7 +182,13 @@ public final class RaftRecovery {
     }
     UUID group = randomGroup();
     try {
-      Seeding.seed(directory, id, group, KeyRing.create(Chance.secure()), state, time);
+      Seeding.seed(
+          directory,
+          id,
+          group,
+          KeyRing.create(Chance.secure()),
+          Epochs.begin(state, time.now()),
+          time);
     } catch (IOException failed) {
       throw new UnavailableException(
           directory + " cannot be written: " + FileErrors.reason(failed, directory), failed);

@@ -226,16 +226,18 @@ class LogFilesTest {
     UUID group = RaftRecovery.restore(state, own, "a", new RealTime());
     RaftOptions restored =
         options.withGroup(group).withDirectory(own).withKeys(KeyVault.open(own, null));
+    String missing;
     try (TestManager manager = new TestManager(restored).open()) {
       manager.await("leadership", TestManager::leads);
+      missing = "the snapshot of revision " + manager.state().revision();
       manager.writeAndAwait("after");
     }
     delete(own, "*/sm");
 
-    assertThatThrownBy(() -> plan("a")).hasMessageContaining("the snapshot of revision 2");
+    assertThatThrownBy(() -> plan("a")).hasMessageContaining(missing);
     try (TestManager manager = new TestManager(restored).open()) {
       manager.await("the failure", copy -> copy.failure() != null);
-      assertThat(manager.failure()).hasMessageContaining("the snapshot of revision 2");
+      assertThat(manager.failure()).hasMessageContaining(missing);
       assertThat(manager.leads()).isFalse();
     }
   }

@@ -80,13 +80,15 @@ class RecoveryTest {
     survivor.await("leadership", TestManager::leads);
     assertThat(survivor.state().services()).isEqualTo(before.services());
     assertThat(survivor.log.members()).containsExactly(new RaftMember("b", true, true));
+    long epoch = survivor.state().revision();
+    assertThat(epoch).isGreaterThan(before.revision() + 1_000_000_000);
     survivor.writeAndAwait("after");
 
     TestManager old = group.restart("a");
     survivor.writeAndAwait("more");
     assertThat(old.has("after")).isFalse();
     assertThat(survivor.leads()).isTrue();
-    assertThat(survivor.state().revision()).isEqualTo(22);
+    assertThat(survivor.state().revision()).isEqualTo(epoch + 2);
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Convergence;
+import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -158,6 +159,30 @@ class NodeRecoveryTest {
     assertThatThrownBy(() -> nodes.builder("m1").restore(file, key))
         .as("a directory that holds a node")
         .isInstanceOf(ConflictException.class);
+  }
+
+  @Test
+  void nothingThatWasHandedOutAfterABackupIsHandedOutAgainAfterItsRestore() {
+    SwarmNode first = nodes.manager();
+    first.swarm().services().create(TestNodes.idle("web", 0));
+    long saved = first.swarm().services().get("web").meta().version();
+    Path file = root.resolve("backup");
+    String key = first.backup(file);
+    for (int i = 0; i < 30; i++) {
+      first.swarm().services().create(TestNodes.idle("lost" + i, 0));
+    }
+    long lost = first.swarm().services().get("lost29").meta().version();
+    first.close();
+
+    Swarm restored = nodes.own(nodes.builder("n1").restore(file, key)).swarm();
+    restored.services().scale("web", 1);
+
+    assertThat(restored.services().await("web", TestNodes.LIMIT))
+        .isInstanceOf(Convergence.Converged.class);
+    assertThat(restored.services().get("web").meta().version()).isGreaterThan(lost);
+    assertThat(restored.services().tasks("web").get(0).generation()).isGreaterThan(lost);
+    assertThat(restored.history().at(saved).serviceNamed("web").spec().mode())
+        .isEqualTo(TestNodes.idle("web", 0).mode());
   }
 
   @Test
