@@ -1,7 +1,9 @@
 package io.swarm4j.raft;
 
+import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.time.Chance;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.EnumSet;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -22,6 +24,9 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
  */
 record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
 
+  /** TLS 1.3 allows no ticket for over a week, so the JDK gives none, and no session is resumed. */
+  private static final Duration WITHOUT_TICKETS = Duration.ofDays(8);
+
   @Override
   public NettyServerBuilder customize(
       NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
@@ -29,12 +34,15 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
   }
 
   private SslContext context() {
+    SslProvider provider = TlsProvider.available();
+    SslContextBuilder builder =
+        GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), provider)
+            .trustManager(tls.trust())
+            .clientAuth(ClientAuth.REQUIRE);
     try {
-      return new FullHandshakes(
-          GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keys()), SslProvider.OPENSSL)
-              .trustManager(tls.trust())
-              .clientAuth(ClientAuth.REQUIRE)
-              .build());
+      return provider == SslProvider.JDK
+          ? builder.protocols("TLSv1.3").sessionTimeout(WITHOUT_TICKETS.toSeconds()).build()
+          : new FullHandshakes(builder.build());
     } catch (SSLException unfit) {
       throw new IllegalStateException("TLS cannot be set up for the managers' log", unfit);
     }
@@ -42,7 +50,7 @@ record PeerAuthenticator(RaftTls tls) implements GrpcServices.Customizer {
 
   /**
    * Takes no earlier session up again, because its certificate would not be checked: the tickets
-   * for that, which the library gives out with TLS 1.3 whatever it is told, are void with the next
+   * for that, which BoringSSL gives out with TLS 1.3 whatever it is told, are void with the next
    * connection.
    */
   private static final class FullHandshakes extends DelegatingSslContext {

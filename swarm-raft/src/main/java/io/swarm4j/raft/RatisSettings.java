@@ -3,6 +3,7 @@ package io.swarm4j.raft;
 import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
+import io.swarm4j.raft.internal.ratis.TlsProvider;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -163,7 +164,14 @@ final class RatisSettings {
       RaftTls tls = tcp.tls();
       GrpcServices.Customizer authenticator = (builder, types) -> builder;
       if (tls != null) {
-        GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keys(), tls.trust(), true));
+        GrpcConfigKeys.TLS.setConf(
+            parameters,
+            GrpcTlsConfig.newBuilder()
+                .setKeyManager(tls.keys())
+                .setTrustManager(tls.trust())
+                .setMutualTls(true)
+                .setSslProvider(TlsProvider.available())
+                .build());
         authenticator = new PeerAuthenticator(tls);
       }
       GrpcServices.Customizer outer = authenticator;

@@ -6,7 +6,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.raft.RaftTls;
-import io.swarm4j.raft.internal.ratis.TransportInitializer;
+import io.swarm4j.raft.internal.ratis.TlsProvider;
 import io.swarm4j.security.Certificates;
 import io.swarm4j.security.JoinToken;
 import io.swarm4j.security.NodeCredentials;
@@ -29,7 +29,6 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
@@ -43,19 +42,11 @@ import org.jspecify.annotations.Nullable;
  * to each call, which can answer with a reason; a client talks to managers of its swarm only.
  */
 public final class NodeTls {
-  static {
-    TransportInitializer.run();
-  }
 
   private static final String ALIAS = "node";
   private static final String TLS = "TLSv1.3";
 
-  /**
-   * The BoringSSL that the managers' log needs anyway: a handshake of Java 17 takes several times
-   * as long, which decides whether thousands of nodes can connect at once. Workers can do without.
-   */
-  private static final SslProvider PROVIDER =
-      OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
+  private static final SslProvider PROVIDER = TlsProvider.available();
 
   private NodeTls() {}
 
