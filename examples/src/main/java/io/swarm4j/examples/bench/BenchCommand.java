@@ -43,7 +43,7 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--smallest",
       description =
           "Takes one sample with the smallest swarm: shows that a benchmark works, not how fast the"
-              + " engine is")
+              + " engine is. Without a name it tries all benchmarks")
   private boolean smallest;
 
   @Option(
@@ -66,10 +66,7 @@ public final class BenchCommand implements Callable<Integer> {
         return 2;
       }
     }
-    List<Benchmark> chosen =
-        Stream.of(Benchmark.values())
-            .filter(each -> names.isEmpty() ? !each.isOnRequest() : names.contains(each.title()))
-            .toList();
+    List<Benchmark> chosen = choose(names, smallest);
     List<String> obstacles = obstacles(chosen, Benchmark::missing);
     if (!obstacles.isEmpty()) {
       obstacles.forEach(System.err::println);
@@ -87,6 +84,9 @@ public final class BenchCommand implements Callable<Integer> {
         for (Measurement measurement : benchmark.run(extent)) {
           System.out.println(measurement.line());
           figures.add(measurement);
+          if (!Double.isFinite(measurement.median())) {
+            throw new IllegalStateException("the last figure is not a number");
+          }
         }
       } catch (RuntimeException failure) {
         LOG.debug("bench {} failed", benchmark.title(), failure);
@@ -102,6 +102,15 @@ public final class BenchCommand implements Callable<Integer> {
       System.out.println(FiguresPage.machine());
     }
     return failed ? 1 : 0;
+  }
+
+  /** The named ones; without names, all that are short enough in this form. */
+  static List<Benchmark> choose(List<String> names, boolean smallest) {
+    return Stream.of(Benchmark.values())
+        .filter(
+            each ->
+                names.isEmpty() ? smallest || !each.isOnRequest() : names.contains(each.title()))
+        .toList();
   }
 
   /** The first sentence that says more than which exception wraps which. */

@@ -11,11 +11,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import picocli.CommandLine;
 
-/** Every benchmark once, as small as it can be: what nobody runs for a while breaks unseen. */
+/**
+ * The harness of the benchmarks works: in this JVM, with a peer, and with nodes as processes.
+ * {@code examples/run bench --smallest} tries all of them.
+ */
 class BenchmarksTest {
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(names = {"START", "COMMIT", "NODE"})
   @Timeout(480)
   @Tag("integration")
   void benchmarkWorks(Benchmark benchmark) {
@@ -38,6 +41,15 @@ class BenchmarksTest {
             "bench lb: needs /usr/bin/wrk (Debian package wrk)",
             "bench: nothing was started; install what is missing, or name the others: start heap");
     assertThat(BenchCommand.obstacles(chosen, each -> List.of())).isEmpty();
+  }
+
+  @Test
+  void withoutNamesTheSmallestFormTriesAllAndTheUsualOneOmitsTheLongest() {
+    assertThat(BenchCommand.choose(List.of(), true)).containsExactly(Benchmark.values());
+    assertThat(BenchCommand.choose(List.of(), false))
+        .contains(Benchmark.START)
+        .doesNotContain(Benchmark.SESSIONS);
+    assertThat(BenchCommand.choose(List.of("lb"), true)).containsExactly(Benchmark.LB);
   }
 
   @Test
