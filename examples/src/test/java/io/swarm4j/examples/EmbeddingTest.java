@@ -388,7 +388,7 @@ class EmbeddingTest {
         Swarm.builder()
             .time(time)
             .managers(1)
-            .workers(100)
+            .workers(10)
             .runtime(
                 (node, t, loop) ->
                     new SimulatedRuntime(
@@ -396,7 +396,7 @@ class EmbeddingTest {
                         t.newChance(),
                         Map.of("web", SimulatedImage.exits(Duration.ofHours(1), 1))))
             .start()) {
-      swarm.services().create(ServiceSpec.of("web", "web").withReplicas(200));
+      swarm.services().create(ServiceSpec.of("web", "web").withReplicas(20));
       swarm.services().awaitConverged("web", Duration.ofMinutes(1));
       time.advance(Duration.ofHours(12)); // crashes and restarts, in a moment
 

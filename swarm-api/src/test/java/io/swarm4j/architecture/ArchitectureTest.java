@@ -9,10 +9,12 @@ import static io.swarm4j.architecture.Modules.packages;
 
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The house rules of the design hold in all modules. */
+@Tag("slow")
 class ArchitectureTest {
 
   @ParameterizedTest

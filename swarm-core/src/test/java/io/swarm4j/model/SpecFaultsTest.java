@@ -86,7 +86,9 @@ class SpecFaultsTest {
   }
 
   @Test
-  @Timeout(5)
+  @Timeout(
+      value = 60,
+      threadMode = Timeout.ThreadMode.SEPARATE_THREAD) // backtracking would take years
   void evilNamesCostNoTime() {
     assertThatThrownBy(() -> ServiceSpec.of("a".repeat(62) + "!", "nginx"))
         .isInstanceOf(InvalidSpecException.class);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
 
 /** Whatever stands in a file, reading it ends in a stack or in a {@link ComposeException}. */
 class MutationTest {
@@ -63,6 +64,7 @@ class MutationTest {
   private final Chance chance = Chance.seeded(20_250_101);
 
   @FuzzTest
+  @Tag("slow")
   void whateverStandsInAComposeFileIsAStackOrRefused() throws Exception {
     List<String> seeds =
         List.of(

@@ -22,6 +22,8 @@ class OtherJavaTest {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
   private static final int OLDEST = 17;
 
+  private static List<String> ours;
+
   static List<Path> javas() throws IOException {
     Path own = Path.of(System.getProperty("java.home")).toRealPath();
     if (!Files.isDirectory(INSTALLED)) {
@@ -62,12 +64,15 @@ class OtherJavaTest {
             .redirectError(ProcessBuilder.Redirect.DISCARD)
             .start();
     try {
+      if (ours == null) { // while the other process computes
+        ours = TraceHashes.all();
+      }
       String output = new String(process.getInputStream().readAllBytes(), UTF_8);
       List<String> theirs =
           output.lines().filter(line -> line.startsWith(TraceHashes.MARK)).toList();
       assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
 
-      assertThat(theirs).isEqualTo(TraceHashes.all());
+      assertThat(theirs).isEqualTo(ours);
     } finally {
       process.destroyForcibly();
     }
