@@ -78,7 +78,7 @@ public final class Agent implements AutoCloseable {
     this.address = address;
     this.runtime = runtime;
     this.loop = loop;
-    this.fencing = new SelfFencing(loop);
+    this.fencing = new SelfFencing(node, loop);
     this.lease = new NodeLease(loop, this::leaseExpired);
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
@@ -89,6 +89,7 @@ public final class Agent implements AutoCloseable {
     this.reporter = new StatusReporter(loop, connection, meter);
     this.shutdown =
         new AgentShutdown(
+            node,
             loop,
             runs.values(),
             connection,
@@ -303,7 +304,7 @@ public final class Agent implements AutoCloseable {
     removeAllBut(List.of());
     listener.expelled(
         CompletableFuture.allOf(
-            all.stream().map(TaskRun::expel).toArray(CompletableFuture[]::new)));
+            all.stream().map(shutdown::expel).toArray(CompletableFuture[]::new)));
   }
 
   /** Whether the leader has last said that this node is no member. Any thread. */

@@ -1,10 +1,16 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.GuestServices;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -16,6 +22,7 @@ final class AgentShutdown {
   /** How often it is checked whether tasks still run. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
+  private final NodeId node;
   private final Loop loop;
   private final Collection<TaskRun> runs;
   private final ManagerConnection connection;
@@ -23,6 +30,7 @@ final class AgentShutdown {
   private final SelfFencing fencing;
   private final NodeLease lease;
   private final Function<Boolean, ShutdownReport> newReport;
+  private final Set<TaskId> givenUp = new HashSet<>();
   private @Nullable CompletableFuture<Void> allHeard;
 
   /**
@@ -32,6 +40,7 @@ final class AgentShutdown {
    * @param newReport makes the last report of a node that had a session until then, or had none
    */
   AgentShutdown(
+      NodeId node,
       Loop loop,
       Collection<TaskRun> runs,
       ManagerConnection connection,
@@ -39,6 +48,7 @@ final class AgentShutdown {
       SelfFencing fencing,
       NodeLease lease,
       Function<Boolean, ShutdownReport> newReport) {
+    this.node = node;
     this.loop = loop;
     this.runs = runs;
     this.connection = connection;
@@ -50,12 +60,12 @@ final class AgentShutdown {
 
   /** See {@link Agent#idle}. */
   void awaitIdle(Duration limit, Set<TaskId> staying, CompletableFuture<Void> done) {
-    checkIdle(loop.now().plus(limit), staying, done);
+    checkIdle(MonotonicTime.now(loop).plus(limit), staying, done);
   }
 
-  private void checkIdle(Instant end, Set<TaskId> staying, CompletableFuture<Void> done) {
+  private void checkIdle(MonotonicTime end, Set<TaskId> staying, CompletableFuture<Void> done) {
     boolean idle = runs.stream().allMatch(run -> run.isOver() || staying.contains(run.id()));
-    if (idle || !loop.now().isBefore(end)) {
+    if (idle || !MonotonicTime.now(loop).isBefore(end)) {
       done.complete(null);
     } else {
       loop.schedule(POLL_INTERVAL, () -> checkIdle(end, staying, done));
@@ -67,7 +77,7 @@ final class AgentShutdown {
       Function<TaskRun, CompletionStage<Void>> end, Duration limit) {
     return CompletableFuture.allOf(
         runs.stream()
-            .map(run -> end.apply(run).acceptEither(run.giveUpAfter(limit), over -> {}))
+            .map(run -> end.apply(run).acceptEither(giveUp(run, limit), over -> {}))
             .map(CompletionStage::toCompletableFuture)
             .toArray(CompletableFuture[]::new));
   }
@@ -86,7 +96,7 @@ final class AgentShutdown {
               leave(true);
               done.complete(null);
             });
-    endAll(run -> run.handOver(limit), limit)
+    endAll(run -> handOver(run, limit), limit)
         .whenCompleteAsync(
             (ended, failure) -> {
               allHeard = heard;
@@ -106,7 +116,7 @@ final class AgentShutdown {
   /** See {@link Agent#retire}. */
   void retire(Duration limit, CompletableFuture<Void> ended) {
     leave(true);
-    endAll(run -> run.retire(limit), limit).whenComplete((done, failure) -> ended.complete(null));
+    endAll(run -> retire(run, limit), limit).whenComplete((done, failure) -> ended.complete(null));
   }
 
   /** See {@link Agent#shutDown}. */
@@ -118,8 +128,82 @@ final class AgentShutdown {
     ShutdownReport report = newReport.apply(connection.hasSession());
     reporter.forEachUnheard(report::add);
     leave(true);
-    endAll(run -> run.shutDown(limit, report), limit)
+    endAll(run -> shutDown(run, limit, report), limit)
         .whenComplete((ended, failure) -> loop.execute(() -> report.finish(done)));
+  }
+
+  /**
+   * Ends a task and reports that as any other change. A task of a job may finish first, so that its
+   * work is not repeated.
+   */
+  private CompletionStage<Void> handOver(TaskRun run, Duration limit) {
+    if (!isOfAService(run)) {
+      return retire(run, limit);
+    }
+    if (run.assignment().service().mode().isJob()
+        && run.status().state().isAfter(TaskState.READY)
+        && !run.isOver()) {
+      Duration toFinish = run.graceWithin(limit.multipliedBy(2).dividedBy(3));
+      loop.schedule(toFinish, () -> run.stop(cause(run, limit.minus(toFinish))));
+    } else {
+      run.stop(cause(run, limit));
+    }
+    return run.over();
+  }
+
+  /** Ends a task, of which nothing is reported any more. */
+  private CompletionStage<Void> retire(TaskRun run, Duration limit) {
+    return run.stop(cause(run, limit).unreported());
+  }
+
+  /** The same, but its end goes into the last report of the node. */
+  private CompletionStage<Void> shutDown(TaskRun run, Duration limit, ShutdownReport report) {
+    if (!isOfAService(run) || run.isOver()) {
+      return retire(run, limit);
+    }
+    Task task = run.assignment().task();
+    StopCause cause =
+        task.isDesiredAlive()
+            ? cause(run, limit)
+            : cause(run, limit).because(StopCause.desired(limit, task.status()).reason());
+    return run.stop(cause.unreported())
+        .thenRunAsync(
+            () -> {
+              if (!givenUp.contains(run.id())) { // to be left behind by its runtime is no end
+                report.add(run.id(), run.withExit(cause.end(run.status(), loop.now())));
+              }
+            },
+            loop);
+  }
+
+  /** Ends a task of a node that is no member any more, and removes it; completes on the loop. */
+  CompletableFuture<Void> expel(TaskRun run) {
+    FailoverTiming timing = lease.timing();
+    return retire(run, run.isFenced() && timing != null ? timing.stopGrace() : run.grace())
+        .exceptionally(failure -> null) // the removal tries again, and logs
+        .thenRunAsync(run::remove, loop)
+        .toCompletableFuture();
+  }
+
+  private StopCause cause(TaskRun run, Duration limit) {
+    return StopCause.nodeShutDown(run.graceWithin(limit), node);
+  }
+
+  private static boolean isOfAService(TaskRun run) {
+    return run.isAssigned() && !GuestServices.isGuest(run.assignment().service());
+  }
+
+  /** Completes if a task outlives its grace period from now, and cannot be ended by force. */
+  private CompletionStage<Void> giveUp(TaskRun run, Duration limit) {
+    MonotonicTime end = MonotonicTime.now(loop).plus(run.graceWithin(limit));
+    CompletableFuture<Void> abandoned = new CompletableFuture<>();
+    Runnable giveUp =
+        () -> {
+          givenUp.add(run.id());
+          abandoned.complete(null);
+        };
+    run.lingered().thenRun(() -> loop.schedule(MonotonicTime.now(loop).until(end), giveUp));
+    return abandoned;
   }
 
   void leave(boolean gracefully) {

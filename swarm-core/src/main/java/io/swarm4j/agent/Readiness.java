@@ -96,7 +96,9 @@ final class Readiness implements HealthChecks.Listener {
 
   @Override
   public void failed(Reason.Unhealthy reason) {
-    run.unhealthy(reason);
+    if (!run.isStopping()) {
+      run.stop(StopCause.unhealthy(run.grace(), reason));
+    }
   }
 
   /**

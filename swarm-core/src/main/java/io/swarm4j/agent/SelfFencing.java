@@ -1,5 +1,6 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.model.NodeId;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -18,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  * as two, since a node in contact may be silent for one; managers call it down only after three.
  */
 final class SelfFencing {
+  private final NodeId node;
   private final Loop loop;
   private final Set<TaskRun> runs = new LinkedHashSet<>(); // that mind, or did
   private Instant heard;
   private Duration shortest = Duration.ZERO;
   private Timer timer = Timer.NONE;
 
-  SelfFencing(Loop loop) {
+  SelfFencing(NodeId node, Loop loop) {
+    this.node = node;
     this.loop = loop;
     this.heard = loop.now();
   }
@@ -55,7 +58,9 @@ final class SelfFencing {
 
   /** The node's lease has expired: its fenced tasks end within {@code grace}. */
   void loseLease(Duration grace) {
-    List.copyOf(runs).stream().filter(TaskRun::isFenced).forEach(run -> run.loseLease(grace));
+    List.copyOf(runs).stream()
+        .filter(TaskRun::isFenced)
+        .forEach(run -> run.stop(StopCause.leaseExpired(run.graceWithin(grace), node)));
   }
 
   /** Starts the fenced tasks that have waited for a lease. */
@@ -92,7 +97,7 @@ final class SelfFencing {
     for (TaskRun run : List.copyOf(runs)) {
       Duration limit = limit(run);
       if (limit != null && !loop.now().isBefore(heard.plus(limit))) {
-        run.isolate(limit);
+        run.stop(StopCause.isolated(run.grace(), node, limit));
       }
     }
     plan();

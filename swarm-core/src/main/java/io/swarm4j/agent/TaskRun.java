@@ -2,8 +2,8 @@ package io.swarm4j.agent;
 
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.DisconnectPolicy;
-import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
@@ -14,10 +14,8 @@ import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +32,6 @@ final class TaskRun {
   /** Variable that tells a fenced task its token. */
   static final String FENCING_TOKEN = "SWARM_FENCING_TOKEN";
 
-  private static final String LEASE_EXPIRED = "the lease of its node has expired";
-
   private final Agent agent;
   private final Loop loop;
   private final TaskId id;
@@ -49,7 +45,6 @@ final class TaskRun {
   private TaskStatus status;
   private boolean stopping;
   private boolean gone;
-  private boolean givenUp;
   private volatile boolean stoppedByWatchdog;
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
@@ -66,7 +61,7 @@ final class TaskRun {
     TaskRun run = new TaskRun(agent, loop, container.task());
     run.container = container;
     run.status = TaskStatus.of(TaskState.RUNNING, loop.now(), "started");
-    run.watchExit(container);
+    run.then(container.exit(), run::exited);
     return run;
   }
 
@@ -129,7 +124,11 @@ final class TaskRun {
       String detail = TaskEnds.NODE_RESTARTED;
       become(TaskState.FAILED, "started", detail, new Reason.NodeLost(agent.node(), detail));
     } else {
-      become(TaskState.SHUTDOWN, "shutdown", status.err(), cause(latest));
+      become(
+          TaskState.SHUTDOWN,
+          "shutdown",
+          status.err(),
+          StopCause.desired(Duration.ZERO, status).reason());
     }
   }
 
@@ -145,7 +144,7 @@ final class TaskRun {
       if (adopted) {
         resume(latest);
       }
-      if (container == null && !status.state().isTerminal()) {
+      if (container == null && !isOver()) {
         accept(latest);
       } else {
         advance();
@@ -177,7 +176,7 @@ final class TaskRun {
   }
 
   private void found(ContainerStatus running) {
-    if (!stopping && !status.state().isTerminal()) {
+    if (!stopping && !isOver()) {
       status = status.withContainer(running);
       watch(Objects.requireNonNull(container));
       files.refresh();
@@ -204,7 +203,7 @@ final class TaskRun {
       return;
     }
     if (agent.isClosing()) {
-      endWithNode(ShutdownReport.WHY);
+      become(StopCause.nodeShutDown(Duration.ZERO, agent.node()).end(status, loop.now()));
       return;
     }
     Container made = agent.runtime().create(files.context(latest));
@@ -229,7 +228,7 @@ final class TaskRun {
 
   private void lingers(String why) {
     lingered.complete(null);
-    if (!gone && !status.state().isTerminal()) {
+    if (isLive()) {
       readiness.close();
       status = status.stopping(loop.now(), why);
       agent.changed(this);
@@ -245,12 +244,12 @@ final class TaskRun {
 
   /** Takes the next step towards the desired state, if there is one. */
   void advance() {
-    if (status.state().isTerminal()) {
+    if (isOver() || stopping) {
       return;
     }
     if (desired.isAfter(TaskState.COMPLETE)) {
-      stop();
-    } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY && !stopping) {
+      stop(StopCause.desired(grace(), assignment().task().status()));
+    } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY) {
       if (!isFenced() || agent.mayStartFenced()) {
         start();
       }
@@ -266,29 +265,12 @@ final class TaskRun {
   private void started(ContainerStatus started) {
     Container present = Objects.requireNonNull(container);
     status = status.withContainer(started.withPayloads(files.givenVersions()));
-    watchExit(present);
-    if (!stopping && !status.isStopping() && !status.state().isTerminal()) {
+    then(present.exit(), this::exited);
+    if (!stopping && !status.isStopping() && !isOver()) {
       readiness.followPorts(present);
       readiness.watch(present);
       files.refresh();
     }
-  }
-
-  void unhealthy(Reason.Unhealthy reason) {
-    if (status.state().isTerminal() || stopping) {
-      return;
-    }
-    Container present = Objects.requireNonNull(container);
-    readiness.close();
-    stopping = true;
-    stopped(
-        present.stop(grace()),
-        () ->
-            become(
-                TaskState.FAILED,
-                "unhealthy",
-                "task: non-zero exit (137): unhealthy container",
-                reason));
   }
 
   /**
@@ -312,171 +294,70 @@ final class TaskRun {
     return assignment != null && assignment.service().isFenced();
   }
 
-  /** Ends it within {@code grace}, also if it is stopping already with more time. */
-  void loseLease(Duration grace) {
-    leaveNode(grace, LEASE_EXPIRED);
-  }
-
   /** However its container ends from now on, that is not its own result. Any thread. */
   void stoppedByWatchdog() {
     stoppedByWatchdog = true;
   }
 
-  /**
-   * Ends it because its node closes, and reports that as any other change. A task of a job may
-   * finish first, lest its work be repeated.
-   *
-   * @param limit longest time until it is ended by force
-   * @return completes once it has ended
-   */
-  CompletionStage<Void> handOver(Duration limit) {
-    Assignment last = assignment;
-    if (last == null || GuestServices.isGuest(last.service())) {
-      return retire(limit);
-    }
-    if (last.service().mode().isJob() && status.state().isAfter(TaskState.READY) && !isOver()) {
-      Duration toFinish = shorter(grace(), limit.multipliedBy(2).dividedBy(3));
-      loop.schedule(toFinish, () -> leaveNode(limit.minus(toFinish), ShutdownReport.WHY));
-    } else {
-      leaveNode(limit, ShutdownReport.WHY);
-    }
-    return over;
+  /** Its own stop grace period. */
+  Duration grace() {
+    return assignment == null
+        ? ContainerSpec.DEFAULT_STOP_GRACE
+        : assignment.service().task().container().effectiveStopGrace();
   }
 
-  private void leaveNode(Duration limit, String why) {
-    if (container == null || isOver() || gone) {
-      return;
+  /** The same, but no more than {@code limit}. */
+  Duration graceWithin(Duration limit) {
+    return grace().compareTo(limit) < 0 ? grace() : limit;
+  }
+
+  /**
+   * The one way to stop a task. The first cause gives its final status; a later one can only
+   * shorten the grace period.
+   *
+   * @return completes on any thread once the container has stopped
+   */
+  CompletionStage<Void> stop(StopCause cause) {
+    if (!cause.reported()) {
+      abandon();
+    }
+    if (container == null || (cause.reported() && !isLive())) {
+      return CompletableFuture.completedFuture(null);
     }
     boolean first = !stopping;
     stopping = true;
-    CompletionStage<Void> stop = container.stop(shorter(grace(), limit));
-    if (first) {
-      readiness.close();
-      stopped(stop, () -> endWithNode(why));
-    }
-  }
-
-  private void endWithNode(String why) {
-    Exit exit = container == null ? null : now(container.exit());
-    if (exit != null) {
-      withExitCode(exit.code());
-    }
-    become(TaskState.SHUTDOWN, "shutdown", why, new Reason.NodeLost(agent.node(), why));
-  }
-
-  private static Duration shorter(Duration one, Duration other) {
-    return one.compareTo(other) < 0 ? one : other;
-  }
-
-  /** Ends it, because the node has heard of no manager for {@code limit}. */
-  void isolate(Duration limit) {
-    String text = "the node heard of no manager for " + limit;
     readiness.close();
-    stopping = true;
-    stopped(
-        Objects.requireNonNull(container).stop(grace()),
-        () -> become(TaskState.FAILED, "stopped", text, new Reason.NodeLost(agent.node(), text)));
-  }
-
-  private void watchExit(Container present) {
-    then(present.exit(), this::exited);
+    CompletionStage<Void> stopped = container.stop(cause.grace());
+    if (first) {
+      stopped.whenCompleteAsync(
+          (done, failure) -> {
+            if (failure != null) {
+              LOG.warn("task {} could not be stopped gracefully", id, failure);
+            }
+            become(cause.end(status, loop.now()));
+          },
+          loop);
+    }
+    return stopped;
   }
 
   private void exited(Exit exit) {
-    if (status.state().isTerminal() || stopping) {
+    if (isOver() || stopping) {
       return; // the stop that caused it reports the end
     }
     readiness.close();
-    withExitCode(exit.code());
-    if (stoppedByWatchdog) {
-      endWithNode(LEASE_EXPIRED);
-    } else if (exit.code() == 0 && exit.reason() instanceof Reason.StartFailed) {
-      become(TaskState.FAILED, "started", exit.message(), exit.reason());
-    } else if (exit.code() == 0) {
-      become(TaskState.COMPLETE, "finished", "", exit.reason());
-    } else {
-      String detail = exit.outOfMemory() ? "out of memory" : exit.message();
-      String err =
-          "task: non-zero exit (" + exit.code() + ")" + (detail.isEmpty() ? "" : ": " + detail);
-      become(TaskState.FAILED, "started", err, exit.reason());
-    }
-  }
-
-  private void withExitCode(int code) {
-    ContainerStatus old = status.container();
-    if (old != null) {
-      status = status.withContainer(old.ended(code));
-    }
-  }
-
-  private void stop() {
-    if (stopping) {
-      return;
-    }
-    stopping = true;
-    readiness.close();
-    Container present = Objects.requireNonNull(container);
-    Assignment last = assignment();
-    stopped(
-        present.stop(grace()),
-        () -> {
-          Exit exit = now(present.exit());
-          if (exit != null) {
-            withExitCode(exit.code());
-          }
-          TaskStatus told = last.task().status();
-          become(TaskState.SHUTDOWN, "shutdown", told.isStopping() ? "" : told.err(), cause(last));
-        });
-  }
-
-  private static Reason cause(Assignment assignment) {
-    return Objects.requireNonNullElse(
-        assignment.task().status().reason(), new Reason.Stopped("desired"));
-  }
-
-  /** Continues on the loop once a container is stopped, in good order or not. */
-  private void stopped(CompletionStage<Void> stop, Runnable next) {
-    stop.whenComplete(
-        (done, failure) ->
-            loop.execute(
-                () -> {
-                  if (failure != null) {
-                    LOG.warn("task {} could not be stopped in good order", id, failure);
-                  }
-                  next.run();
-                }));
-  }
-
-  private static @Nullable Exit now(CompletionStage<Exit> stage) {
-    return stage.toCompletableFuture().isCompletedExceptionally()
-        ? null
-        : stage.toCompletableFuture().getNow(null);
-  }
-
-  private Duration grace() {
-    return assignment == null
-        ? io.swarm4j.model.ContainerSpec.DEFAULT_STOP_GRACE
-        : assignment.service().task().container().effectiveStopGrace();
+    become(
+        stoppedByWatchdog
+            ? StopCause.leaseExpired(Duration.ZERO, agent.node()).end(status, loop.now())
+            : FinalStatus.exited(status, loop.now(), exit));
   }
 
   private void fail(Throwable failure) {
     if (stoppedByWatchdog) {
-      loseLease(Duration.ZERO);
-      return;
+      stop(StopCause.leaseExpired(Duration.ZERO, agent.node()));
+    } else {
+      become(FinalStatus.failed(status, loop.now(), failure));
     }
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
-    String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-    Reason reason =
-        cause instanceof TaskFailure typed ? typed.reason() : new Reason.StartFailed(text);
-    boolean before = status.state().isBefore(TaskState.STARTING);
-    become(
-        before ? TaskState.REJECTED : TaskState.FAILED,
-        before ? "preparing" : "starting",
-        text,
-        reason);
   }
 
   private void become(TaskState state, String message) {
@@ -484,39 +365,26 @@ final class TaskRun {
   }
 
   void become(TaskState state, String message, String err, @Nullable Reason reason) {
-    if (!gone && state.isAfter(status.state())) {
-      status =
-          files.redacted(
-              unlessAnswered(
-                  new TaskStatus(
-                      state,
-                      loop.now(),
-                      message,
-                      err,
-                      reason,
-                      status.container(),
-                      status.health())));
-      agent.changed(this);
-      if (state.isTerminal()) {
+    become(
+        new TaskStatus(
+            state, loop.now(), message, err, reason, status.container(), status.health()));
+  }
+
+  private void become(TaskStatus next) {
+    if (!gone && next.state().isAfter(status.state())) {
+      report(files.redacted(withExit(next)));
+      if (isOver()) {
         over.complete(null);
       }
     }
   }
 
-  /** A task of a job that has left a result has completed, whatever made it end. */
-  private TaskStatus unlessAnswered(TaskStatus next) {
-    Exit exit = container == null || !next.state().isTerminal() ? null : now(container.exit());
-    ContainerStatus ran = next.container();
-    if (exit == null
-        || exit.result() == null
-        || ran == null
-        || assignment == null
-        || !assignment.service().mode().isJob()) {
-      return next;
-    }
-    ContainerStatus answered = ran.ended(exit.code()).withResult(exit.result());
-    return new TaskStatus(
-        TaskState.COMPLETE, next.at(), "finished", "", exit.reason(), answered, next.health());
+  /** Adds to a final status how the container has ended. */
+  TaskStatus withExit(TaskStatus next) {
+    boolean job = assignment != null && assignment.service().mode().isJob();
+    return container == null || !next.state().isTerminal()
+        ? next
+        : FinalStatus.withExit(next, container, job);
   }
 
   /** Continues on the loop with what a stage brings; at once if it is there already. */
@@ -530,7 +398,7 @@ final class TaskRun {
                 }
                 if (failure == null) {
                   next.accept(value);
-                } else if (!status.state().isTerminal() && !stopping) {
+                } else if (!isOver() && !stopping) {
                   fail(failure);
                 }
               };
@@ -557,75 +425,14 @@ final class TaskRun {
     }
   }
 
-  /** Ends the container in good order, and then removes it; completes on the loop. */
-  CompletableFuture<Void> expel() {
-    CompletableFuture<Void> ended = new CompletableFuture<>();
-    FailoverTiming timing = agent.lease().timing();
-    stopped(
-        retire(isFenced() && timing != null ? timing.stopGrace() : grace()), // its successor starts
-        () -> {
-          remove();
-          ended.complete(null);
-        });
-    return ended;
+  /** Completes once it has ended or is abandoned. */
+  CompletionStage<Void> over() {
+    return over;
   }
 
-  /** Ends the container in good order; nothing is reported any more. */
-  CompletionStage<Void> retire(Duration limit) {
-    abandon();
-    if (container == null) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return container.stop(shorter(grace(), limit));
-  }
-
-  /** The same as {@link #retire}, and adds its end to the last report of its node. */
-  CompletionStage<Void> shutDown(Duration limit, ShutdownReport report) {
-    Assignment last = assignment;
-    if (last == null || isOver() || GuestServices.isGuest(last.service())) {
-      return retire(limit);
-    }
-    Reason why =
-        last.task().isDesiredAlive()
-            ? new Reason.NodeLost(agent.node(), ShutdownReport.WHY)
-            : cause(last);
-    return retire(limit)
-        .thenRunAsync(
-            () -> {
-              if (givenUp) {
-                return; // its runtime has left it behind, which is no end
-              }
-              Exit exit = container == null ? null : now(container.exit());
-              if (exit != null) {
-                withExitCode(exit.code());
-              }
-              report.add(
-                  id,
-                  unlessAnswered(
-                      new TaskStatus(
-                          TaskState.SHUTDOWN,
-                          loop.now(),
-                          "shutdown",
-                          ShutdownReport.WHY,
-                          why,
-                          status.container())));
-            },
-            loop);
-  }
-
-  /**
-   * Completes if a task that is retired now outlives its grace period and cannot be ended by force.
-   */
-  CompletionStage<Void> giveUpAfter(Duration limit) {
-    Instant end = loop.now().plus(shorter(grace(), limit));
-    CompletableFuture<Void> abandoned = new CompletableFuture<>();
-    Runnable giveUp =
-        () -> {
-          givenUp = true;
-          abandoned.complete(null);
-        };
-    var unused = lingered.thenRun(() -> loop.schedule(Duration.between(loop.now(), end), giveUp));
-    return abandoned;
+  /** Completes if its runtime says that it cannot be ended by force. */
+  CompletionStage<Void> lingered() {
+    return lingered;
   }
 
   /** Lets go without touching the container. */

@@ -1,0 +1,72 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** The status of a task that has ended by itself, from its last one. */
+final class FinalStatus {
+  private FinalStatus() {}
+
+  /** Its program has exited. */
+  static TaskStatus exited(TaskStatus last, Instant now, Exit exit) {
+    if (exit.code() != 0) {
+      String detail = exit.outOfMemory() ? "out of memory" : exit.message();
+      String err =
+          "task: non-zero exit (" + exit.code() + ")" + (detail.isEmpty() ? "" : ": " + detail);
+      return of(last, now, TaskState.FAILED, "started", err, exit.reason());
+    }
+    return exit.reason() instanceof Reason.StartFailed
+        ? of(last, now, TaskState.FAILED, "started", exit.message(), exit.reason())
+        : of(last, now, TaskState.COMPLETE, "finished", "", exit.reason());
+  }
+
+  /** A step of its runtime has failed. */
+  static TaskStatus failed(TaskStatus last, Instant now, Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    String text = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+    Reason reason =
+        cause instanceof TaskFailure typed ? typed.reason() : new Reason.StartFailed(text);
+    return last.state().isBefore(TaskState.STARTING)
+        ? of(last, now, TaskState.REJECTED, "preparing", text, reason)
+        : of(last, now, TaskState.FAILED, "starting", text, reason);
+  }
+
+  /**
+   * Adds how the container has ended, if that is known. A task of a job that has left a result has
+   * completed, whatever made it end.
+   */
+  static TaskStatus withExit(TaskStatus end, Container container, boolean job) {
+    CompletableFuture<Exit> stage = container.exit().toCompletableFuture();
+    Exit exit = stage.isCompletedExceptionally() ? null : stage.getNow(null);
+    ContainerStatus ran = end.container();
+    if (exit == null || ran == null) {
+      return end;
+    }
+    ContainerStatus ended = ran.ended(exit.code());
+    return job && exit.result() != null
+        ? of(end, end.at(), TaskState.COMPLETE, "finished", "", exit.reason())
+            .withContainer(ended.withResult(exit.result()))
+        : end.withContainer(ended);
+  }
+
+  private static TaskStatus of(
+      TaskStatus last,
+      Instant now,
+      TaskState state,
+      String message,
+      String err,
+      @Nullable Reason reason) {
+    return new TaskStatus(state, now, message, err, reason, last.container(), last.health());
+  }
+}
