@@ -14,7 +14,11 @@ public interface Lease {
    */
   long token();
 
-  /** Whether the work is to continue. After a kill it throws, as {@link JvmTask#stopping} does. */
+  /**
+   * Whether the work is to continue. It compares the end of the lease with the monotonic clock, so
+   * it is false right after a pause that has outlasted the lease. After a kill it throws, as {@link
+   * JvmTask#stopping} does.
+   */
   boolean isHeld();
 
   /**

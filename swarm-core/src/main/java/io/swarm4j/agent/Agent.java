@@ -12,7 +12,6 @@ import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -47,8 +46,7 @@ public final class Agent implements AutoCloseable {
   private final NameResolver names;
   private final NodeMeter meter;
   private final OwnStreams ownStreams;
-  private final SelfFencing fencing;
-  private final NodeLease lease;
+  private final Fencing fencing;
   private final ManagerConnection connection;
   private final StatusReporter reporter;
   private final AgentShutdown shutdown;
@@ -78,14 +76,13 @@ public final class Agent implements AutoCloseable {
     this.address = address;
     this.runtime = runtime;
     this.loop = loop;
-    this.fencing = new SelfFencing(node, loop);
-    this.lease = new NodeLease(loop, this::leaseExpired);
+    this.fencing = new Fencing(node, loop);
     this.names = names;
     this.meter = new NodeMeter(loop, this::container);
     this.ownStreams = new OwnStreams(loop, this::container, meter);
     this.connection =
         new ManagerConnection(
-            node, runtime, loop, chance, managers, fencing, lease, new SessionListener());
+            node, runtime, loop, chance, managers, fencing, new SessionListener());
     this.reporter = new StatusReporter(loop, connection, meter);
     this.shutdown =
         new AgentShutdown(
@@ -95,7 +92,6 @@ public final class Agent implements AutoCloseable {
             connection,
             reporter,
             fencing,
-            lease,
             connected -> new ShutdownReport(node, loop, managers, meter, connected));
   }
 
@@ -110,7 +106,7 @@ public final class Agent implements AutoCloseable {
    * off.
    */
   public void watchLeaseOn(Loop watchdog) {
-    lease.watchOn(watchdog);
+    fencing.watchOn(watchdog);
   }
 
   /**
@@ -188,13 +184,13 @@ public final class Agent implements AutoCloseable {
     return runtime;
   }
 
-  NodeLease lease() {
-    return lease;
+  /** Whether a prepared task may start now; if not, it is asked to try again later. */
+  boolean admit(TaskRun run) {
+    return fencing.admit(run, connection.hasAssignments());
   }
 
-  /** Without a lease, an assignment may have been so long on its way that a successor runs. */
-  boolean mayStartFenced() {
-    return lease.timing() == null || (!lease.isExpired() && connection.hasAssignments());
+  @Nullable StopCause expiry(TaskRun run) {
+    return fencing.expiry(run);
   }
 
   /** Whether it is handing its tasks over, and starts no more. */
@@ -299,7 +295,6 @@ public final class Agent implements AutoCloseable {
     expelled = true;
     List<TaskRun> all = List.copyOf(runs.values());
     runs.clear();
-    all.forEach(fencing::removed);
     reporter.forgetAll();
     removeAllBut(List.of());
     listener.expelled(
@@ -310,16 +305,6 @@ public final class Agent implements AutoCloseable {
   /** Whether the leader has last said that this node is no member. Any thread. */
   public boolean isRemoved() {
     return expelled;
-  }
-
-  private void leaseExpired(FailoverTiming timing) {
-    if (runs.values().stream().anyMatch(run -> run.isFenced() && !run.isOver())) {
-      LOG.warn(
-          "node {}: no leader has renewed its lease of {}; it stops its fenced tasks",
-          node,
-          FailoverTiming.text(timing.lease()));
-    }
-    fencing.loseLease(timing.stopGrace());
   }
 
   private void assigned(ToNode.Assignments message) {
@@ -339,7 +324,6 @@ public final class Agent implements AutoCloseable {
       if (run != null) {
         run.update(assignment);
         fencing.assigned(run);
-        lease.assigned(run);
       }
       listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
     }
@@ -347,7 +331,6 @@ public final class Agent implements AutoCloseable {
     if (message.complete()) {
       listener.inReach(true);
     }
-    fencing.watch();
   }
 
   private void removeAllBut(List<Assignment> assignments) {
@@ -365,14 +348,16 @@ public final class Agent implements AutoCloseable {
     reporter.forget(id);
     listener.removed(id);
     if (run != null) {
-      fencing.removed(run);
-      lease.removed(run);
+      fencing.release(run);
       run.remove();
     }
   }
 
   /** Called by a task's run when it has come further. */
   void changed(TaskRun run) {
+    if (run.isOver()) {
+      fencing.release(run);
+    }
     if (runs.containsKey(run.id())) {
       reporter.add(run.id(), run.status());
       listener.changed(run.id(), run.status());
@@ -445,6 +430,7 @@ public final class Agent implements AutoCloseable {
           shutdown.leave(inGoodOrder);
           ownStreams.close();
           runs.values().forEach(TaskRun::abandon);
+          runs.values().forEach(fencing::release);
         });
     runtime.close();
   }

@@ -5,7 +5,6 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
@@ -27,8 +26,7 @@ final class AgentShutdown {
   private final Collection<TaskRun> runs;
   private final ManagerConnection connection;
   private final StatusReporter reporter;
-  private final SelfFencing fencing;
-  private final NodeLease lease;
+  private final Fencing fencing;
   private final Function<Boolean, ShutdownReport> newReport;
   private final Set<TaskId> givenUp = new HashSet<>();
   private @Nullable CompletableFuture<Void> allHeard;
@@ -45,8 +43,7 @@ final class AgentShutdown {
       Collection<TaskRun> runs,
       ManagerConnection connection,
       StatusReporter reporter,
-      SelfFencing fencing,
-      NodeLease lease,
+      Fencing fencing,
       Function<Boolean, ShutdownReport> newReport) {
     this.node = node;
     this.loop = loop;
@@ -54,7 +51,6 @@ final class AgentShutdown {
     this.connection = connection;
     this.reporter = reporter;
     this.fencing = fencing;
-    this.lease = lease;
     this.newReport = newReport;
   }
 
@@ -121,7 +117,7 @@ final class AgentShutdown {
 
   /** See {@link Agent#shutDown}. */
   void shutDown(Duration limit, CompletableFuture<Void> done) {
-    if (lease.timing() != null && !connection.isClosed()) {
+    if (fencing.timing().hasFailoverTime() && !connection.isClosed()) {
       handOver(limit, done);
       return;
     }
@@ -178,10 +174,15 @@ final class AgentShutdown {
 
   /** Ends a task of a node that is no member any more, and removes it; completes on the loop. */
   CompletableFuture<Void> expel(TaskRun run) {
-    FailoverTiming timing = lease.timing();
-    return retire(run, run.isFenced() && timing != null ? timing.stopGrace() : run.grace())
+    Duration grace = run.isFenced() ? fencing.timing().stopGrace(run.grace()) : run.grace();
+    return retire(run, grace)
         .exceptionally(failure -> null) // the removal tries again, and logs
-        .thenRunAsync(run::remove, loop)
+        .thenRunAsync(
+            () -> {
+              fencing.release(run);
+              run.remove();
+            },
+            loop)
         .toCompletableFuture();
   }
 
@@ -207,8 +208,6 @@ final class AgentShutdown {
   }
 
   void leave(boolean gracefully) {
-    fencing.close();
-    lease.close();
     connection.close(gracefully);
   }
 }

@@ -1,6 +1,6 @@
 package io.swarm4j.agent;
 
-import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.Objects;
@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class Backoff {
   private static final Duration FIRST = Duration.ofMillis(100);
-  private static final Duration LONGEST = Duration.ofSeconds(8);
 
   /** A manager that closes a connection unanswered after this long had no time for it. */
   private static final Duration QUEUED = Duration.ofSeconds(5);
@@ -51,17 +50,13 @@ final class Backoff {
     spread = Duration.ZERO;
   }
 
-  /**
-   * The wait before the next attempt.
-   *
-   * @param timing null in a swarm without leases
-   */
-  Duration next(@Nullable FailoverTiming timing) {
-    Duration longest = timing == null ? LONGEST : timing.reconnect().dividedBy(2);
+  /** The wait before the next attempt. */
+  Duration next(NodeTiming timing) {
+    Duration longest = timing.maxBackoff();
     range = shorter(FIRST.plus(range.multipliedBy(2)), longest);
     Duration widest = spread.compareTo(range) > 0 ? shorter(spread, longest) : range;
     Duration wait =
-        chance.between(Duration.ZERO, busy && timing == null ? LONGEST_IF_BUSY : widest);
+        chance.between(Duration.ZERO, busy && !timing.hasFailoverTime() ? LONGEST_IF_BUSY : widest);
     spread = Duration.ZERO;
     busy = false;
     return wait;
@@ -77,11 +72,9 @@ final class Backoff {
     unanswered++;
   }
 
-  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
-  Duration limit(@Nullable FailoverTiming timing) {
-    return timing == null
-        ? LONGEST
-        : shorter(timing.lease().multipliedBy(1L + unanswered), LONGEST);
+  /** How long the next registration waits for its answer. */
+  Duration limit(NodeTiming timing) {
+    return timing.registrationTimeout(unanswered);
   }
 
   private static Duration shorter(Duration one, Duration other) {

@@ -4,10 +4,11 @@ import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -24,21 +25,6 @@ final class ManagerConnection {
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
   private static final Duration OUTAGE_POLL = Duration.ofMillis(250);
-
-  /** When a beat is repeated, unless its answer names another time. */
-  private static final Duration UNANSWERED_BEAT = Duration.ofSeconds(5);
-
-  /** Beats without an answer after which the connection is given up. */
-  private static final int SILENT_BEATS = 3;
-
-  /** The same for a node with a lease, which has to find the next leader before that expires. */
-  private static final int SILENT_BEATS_WITH_LEASE = 2;
-
-  /**
-   * The same for one that is told of elections. A leader that stays in office is merely slow, and a
-   * new connection would only slow it down more.
-   */
-  private static final int SILENT_BEATS_OF_A_MANAGER = 5;
 
   /** What the rest of the agent does in a session. */
   interface Listener {
@@ -71,16 +57,17 @@ final class ManagerConnection {
   private final Loop loop;
   private final Backoff backoff;
   private final Managers managers;
-  private final SelfFencing fencing;
-  private final NodeLease lease;
+  private final Fencing fencing;
   private final Listener listener;
+  private final MonotonicTime origin;
+  private final Instant originStamp;
   private Managers.@Nullable Link link;
   private long connection;
   private volatile long session = -1;
   private long latestTerm;
   private long expectedSequence;
   private int unansweredBeats;
-  private Instant asked;
+  private MonotonicTime asked;
   private long soughtTerm;
   private boolean toldOfElections;
   private boolean closing;
@@ -95,8 +82,7 @@ final class ManagerConnection {
       Loop loop,
       Chance chance,
       Managers managers,
-      SelfFencing fencing,
-      NodeLease lease,
+      Fencing fencing,
       Listener listener) {
     this.node = node;
     this.runtime = runtime;
@@ -104,9 +90,10 @@ final class ManagerConnection {
     this.backoff = new Backoff(chance);
     this.managers = managers;
     this.fencing = fencing;
-    this.lease = lease;
     this.listener = listener;
-    this.asked = loop.now();
+    this.origin = MonotonicTime.now(loop);
+    this.originStamp = loop.now();
+    this.asked = origin;
   }
 
   /** Whether a manager that leads hears this node. Any thread. */
@@ -153,7 +140,7 @@ final class ManagerConnection {
       return;
     }
     long mine = ++connection;
-    Instant begun = loop.now();
+    MonotonicTime begun = MonotonicTime.now(loop);
     try {
       ToManager first = outage.isPresent() ? new ToManager.Unfit(node, outage.get()) : register();
       Managers.Link fresh =
@@ -171,7 +158,7 @@ final class ManagerConnection {
       heartbeat.cancel();
       heartbeat =
           loop.schedule(
-              backoff.limit(lease.timing()),
+              backoff.limit(fencing.timing()),
               () -> {
                 backoff.timedOut();
                 lost(mine, "no answer to the registration");
@@ -196,13 +183,13 @@ final class ManagerConnection {
   }
 
   private ToManager register() {
-    asked = loop.now();
+    asked = MonotonicTime.now(loop);
     return listener.registration();
   }
 
-  private void connectionClosed(long which, Instant begun) {
+  private void connectionClosed(long which, MonotonicTime begun) {
     if (which == connection && !hasSession()) {
-      backoff.closedAfter(Duration.between(begun, loop.now()));
+      backoff.closedAfter(begun.until(MonotonicTime.now(loop)));
     }
     lost(which, "connection closed");
   }
@@ -242,7 +229,7 @@ final class ManagerConnection {
 
   void retryLater() {
     retry.cancel();
-    retryAfter(backoff.next(lease.timing()));
+    retryAfter(backoff.next(fencing.timing()));
   }
 
   /** The end of an outage of the runtime cuts the wait short. */
@@ -266,15 +253,13 @@ final class ManagerConnection {
         listener.expelled();
       }
     } else if (message instanceof ToNode.HeartbeatHeard heard && heard.session() == session) {
-      fencing.answered(asked);
-      renewLease(
-          heard.failover(), heard.unconfirmed(), Objects.requireNonNullElse(heard.sent(), asked));
+      fencing.renew(
+          NodeTiming.of(heard.failover(), heard.next()), sentAt(heard), heard.unconfirmed());
       unansweredBeats = 0;
       backoff.spreadOver(heard.spread());
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
-        fencing.asksAfter(heard.next());
         planBeat(heard.next());
         fencing.resume();
       }
@@ -301,13 +286,18 @@ final class ManagerConnection {
     return "assignments " + expectedSequence + " to " + sequence + " are missing";
   }
 
-  private void renewLease(
-      @Nullable Duration failover, @Nullable Duration unconfirmed, Instant sent) {
-    boolean had = lease.timing() != null;
-    lease.renew(failover, unconfirmed, sent);
-    if (had && failover == null) {
-      fencing.watch(); // each fence has its own time again
-    }
+  /**
+   * The monotonic clock as an {@link Instant}, which is what a heartbeat carries there and back.
+   */
+  private Instant stamp(MonotonicTime time) {
+    return originStamp.plus(origin.until(time));
+  }
+
+  /** When the heartbeat was sent that is answered; a leader of version 0.2.0 does not say. */
+  private MonotonicTime sentAt(ToNode.HeartbeatHeard answer) {
+    return answer.sent() == null
+        ? asked
+        : origin.plus(Duration.between(originStamp, answer.sent()));
   }
 
   private void registered(ToNode.Registered registered) {
@@ -322,13 +312,14 @@ final class ManagerConnection {
       return;
     }
     latestTerm = registered.term();
-    fencing.answered(asked);
-    renewLease(registered.failover(), registered.unconfirmed(), asked);
+    fencing.renew(
+        NodeTiming.of(registered.failover(), registered.heartbeat()),
+        asked,
+        registered.unconfirmed());
     session = registered.session();
     expectedSequence = 0;
     backoff.reset();
     unansweredBeats = 0;
-    fencing.asksAfter(registered.heartbeat());
     planBeat(registered.heartbeat());
     listener.opened(session, Objects.requireNonNull(link));
     if (closing) {
@@ -352,17 +343,16 @@ final class ManagerConnection {
       lost(connection, outage.get());
       return;
     }
-    FailoverTiming timing = lease.timing();
-    int withLease = toldOfElections ? SILENT_BEATS_OF_A_MANAGER : SILENT_BEATS_WITH_LEASE;
-    if (++unansweredBeats > (timing == null ? SILENT_BEATS : withLease)) {
+    NodeTiming timing = fencing.timing();
+    if (++unansweredBeats > timing.maxUnansweredHeartbeats(toldOfElections)) {
       lost(connection, "the manager no longer answers");
       return;
     }
     if (unansweredBeats == 1) {
-      asked = loop.now();
+      asked = MonotonicTime.now(loop);
     }
-    open.send(new ToManager.Heartbeat(session, timing == null ? null : loop.now(), closing));
-    planBeat(timing == null ? UNANSWERED_BEAT : timing.heartbeat());
+    open.send(new ToManager.Heartbeat(session, stamp(MonotonicTime.now(loop)), closing));
+    planBeat(timing.heartbeatRetry());
     listener.heartbeatSent();
   }
 

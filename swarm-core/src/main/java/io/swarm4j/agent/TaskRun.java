@@ -3,14 +3,12 @@ package io.swarm4j.agent;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.model.ContainerSpec;
-import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
-import io.swarm4j.model.internal.FailoverTiming;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -45,7 +43,6 @@ final class TaskRun {
   private TaskStatus status;
   private boolean stopping;
   private boolean gone;
-  private volatile boolean stoppedByWatchdog;
 
   TaskRun(Agent agent, Loop loop, TaskId id) {
     this.agent = agent;
@@ -250,7 +247,7 @@ final class TaskRun {
     if (desired.isAfter(TaskState.COMPLETE)) {
       stop(StopCause.desired(grace(), assignment().task().status()));
     } else if (desired.isAfter(TaskState.READY) && status.state() == TaskState.READY) {
-      if (!isFenced() || agent.mayStartFenced()) {
+      if (agent.admit(this)) {
         start();
       }
     }
@@ -273,30 +270,8 @@ final class TaskRun {
     }
   }
 
-  /**
-   * How long it may keep running while the node hears of no manager; null if that does not matter.
-   */
-  @Nullable Duration isolationLimit() {
-    if (assignment == null || container == null || stopping || status.state().isTerminal()) {
-      return null;
-    }
-    DisconnectPolicy policy = assignment.service().disconnect();
-    FailoverTiming timing = agent.lease().timing();
-    if (policy instanceof DisconnectPolicy.StopAfter stop) {
-      return timing != null && stop.after().compareTo(timing.lease()) < 0
-          ? timing.lease()
-          : stop.after();
-    }
-    return timing == null && policy instanceof DisconnectPolicy.Fence fence ? fence.after() : null;
-  }
-
   boolean isFenced() {
     return assignment != null && assignment.service().isFenced();
-  }
-
-  /** However its container ends from now on, that is not its own result. Any thread. */
-  void stoppedByWatchdog() {
-    stoppedByWatchdog = true;
   }
 
   /** Its own stop grace period. */
@@ -346,17 +321,20 @@ final class TaskRun {
       return; // the stop that caused it reports the end
     }
     readiness.close();
-    become(
-        stoppedByWatchdog
-            ? StopCause.leaseExpired(Duration.ZERO, agent.node()).end(status, loop.now())
-            : FinalStatus.exited(status, loop.now(), exit));
+    end(FinalStatus.exited(status, loop.now(), exit));
   }
 
   private void fail(Throwable failure) {
-    if (stoppedByWatchdog) {
-      stop(StopCause.leaseExpired(Duration.ZERO, agent.node()));
+    end(FinalStatus.failed(status, loop.now(), failure));
+  }
+
+  /** Once its lease has expired, how a task ends is not its own result. */
+  private void end(TaskStatus own) {
+    StopCause expiry = agent.expiry(this);
+    if (expiry == null) {
+      become(own);
     } else {
-      become(FinalStatus.failed(status, loop.now(), failure));
+      stop(expiry);
     }
   }
 

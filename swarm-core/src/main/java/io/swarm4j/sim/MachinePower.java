@@ -116,11 +116,14 @@ final class MachinePower {
 
   void startNode(SimulatedMachine machine) {
     Loop loop = newLoop(machine, "-agent");
+    Loop watchdog = newLoop(machine, "-lease");
     machine.agentLoop = loop;
+    machine.watchdog = watchdog;
     machine.agent =
         new AgentAssembly(machine.id, machine.address, machine.runtime, UnaryOperator.identity())
             .agent(
                 loop,
+                watchdog,
                 cluster.time().newChance(),
                 new SimulatedManagers(cluster, machine, this::arriving),
                 NameResolver.NONE);
@@ -143,6 +146,10 @@ final class MachinePower {
     if (machine.agentLoop != null) {
       machine.agentLoop.close();
     }
+    if (machine.watchdog != null) {
+      machine.watchdog.close();
+    }
+    machine.watchdog = null;
     machine.agent = null;
     machine.link = null;
     machine.registered = false;

@@ -29,6 +29,7 @@ final class SimulatedMachine {
   NodeId id;
 
   @Nullable Loop agentLoop;
+  @Nullable Loop watchdog;
   @Nullable Agent agent;
   @Nullable Manager manager;
   @Nullable ManagerAssembly assembly;

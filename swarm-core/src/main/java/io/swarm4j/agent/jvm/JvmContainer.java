@@ -1,6 +1,8 @@
 package io.swarm4j.agent.jvm;
 
 import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.agent.Container.ProbeResult;
+import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.HealthCallback;
@@ -18,6 +20,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.ListeningSockets;
 import io.swarm4j.agent.internal.TaskConnection;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.internal.UnknownImage;
 import io.swarm4j.agent.jvm.JvmImages.Entry;
 import io.swarm4j.model.ContainerSpec;
@@ -47,7 +50,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A task of the in-JVM runtime. */
-final class JvmContainer extends SteppedContainer {
+final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   /**
    * How long code that has started may take until it listens, before it is counted as running
    * nevertheless: a client that is told that a task runs may want to connect to it.
@@ -71,6 +74,7 @@ final class JvmContainer extends SteppedContainer {
   private final AtomicInteger probesRunning = new AtomicInteger();
   private volatile @Nullable Entry image;
   private volatile @Nullable LiveTask live;
+  private volatile BooleanSupplier held = () -> true;
   private volatile Consumer<String> onLinger = why -> {};
   private volatile Consumer<Reason> onProgress = reason -> {};
 
@@ -136,6 +140,11 @@ final class JvmContainer extends SteppedContainer {
   }
 
   @Override
+  public void runUnder(TaskLease lease) {
+    held = lease::isHeld;
+  }
+
+  @Override
   protected CompletionStage<ContainerStatus> doStart() {
     Entry found = prepared();
     JvmImage code = entryPoint(found);
@@ -147,7 +156,7 @@ final class JvmContainer extends SteppedContainer {
             time, threadName, new ThreadOwnership(entryPoints, context.service().isFenced()));
     LiveTask started =
         new LiveTask(
-            context, args(), ports, log, time, threads, work, this::lingers, this::hasEnded);
+            context, args(), ports, log, time, threads, held, work, this::lingers, this::hasEnded);
     live = started;
     CompletableFuture<@Nullable Void> serving = started.start(code);
     Timer patience = loop().schedule(LISTEN_LIMIT, () -> serving.complete(null));

@@ -64,6 +64,7 @@ final class LiveTask implements JvmTask {
   private final TaskContext context;
   private final List<String> args;
   private final TaskLog log;
+  private final BooleanSupplier held;
   private final Executor work;
   private final Consumer<String> lingering;
   private final Consumer<Exit> ended;
@@ -93,6 +94,7 @@ final class LiveTask implements JvmTask {
    * Of a task that has not started.
    *
    * @param awaitedPorts what it listens on once it serves
+   * @param held whether its lease lasts; the stop that follows an expiry may come late
    * @param work where the teardown runs, which blocks
    * @param lingering hears which threads keep it from ending
    * @param ended gets the outcome, once
@@ -104,6 +106,7 @@ final class LiveTask implements JvmTask {
       TaskLog log,
       Time time,
       TaskThreads threads,
+      BooleanSupplier held,
       Executor work,
       Consumer<String> lingering,
       Consumer<Exit> ended) {
@@ -116,6 +119,7 @@ final class LiveTask implements JvmTask {
     this.teardown = new Teardown(context.name(), time, threads, belongings);
     this.args = args;
     this.log = log;
+    this.held = held;
     this.work = work;
     this.lingering = lingering;
     this.ended = ended;
@@ -427,7 +431,7 @@ final class LiveTask implements JvmTask {
   public boolean stopping() {
     synchronized (lock) {
       unwindIfKilled();
-      return stopping;
+      return stopping || !held.getAsBoolean();
     }
   }
 

@@ -84,7 +84,8 @@ public sealed interface ToManager {
   /**
    * The node is alive.
    *
-   * @param sent by the node's clock, which the answer repeats; null in a swarm without leases
+   * @param sent the node's monotonic clock, which means nothing elsewhere and which the answer
+   *     repeats; null from older nodes in a swarm without a failover time
    * @param closing whether the node is ending its tasks, and takes no more
    */
   record Heartbeat(long session, @Nullable Instant sent, boolean closing) implements ToManager {

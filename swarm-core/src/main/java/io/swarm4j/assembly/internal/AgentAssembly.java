@@ -27,10 +27,18 @@ import java.util.function.UnaryOperator;
  */
 public record AgentAssembly(
     NodeId id, String address, Runtime runtime, UnaryOperator<NodeDescription> description) {
-  /** Wires the agent; it begins when it is started. */
-  public Agent agent(Loop loop, Chance chance, Managers managers, NameResolver names) {
-    return new Agent(
-        id, address, new DescribedRuntime(description, runtime), loop, chance, managers, names);
+  /**
+   * Wires the agent; it begins when it is started.
+   *
+   * @param watchdog stops fenced tasks when their lease expires, also while {@code loop} is blocked
+   */
+  public Agent agent(
+      Loop loop, Loop watchdog, Chance chance, Managers managers, NameResolver names) {
+    Agent agent =
+        new Agent(
+            id, address, new DescribedRuntime(description, runtime), loop, chance, managers, names);
+    agent.watchLeaseOn(watchdog);
+    return agent;
   }
 
   /** The record of a node whose agent has not reported yet. */

@@ -3,6 +3,8 @@ package io.swarm4j.model.internal;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param failover the time within which the tasks of a dead node run elsewhere
  */
-public record FailoverTiming(Duration failover) {
+public record FailoverTiming(Duration failover) implements NodeTiming {
   /** Below this, an ordinary pause of a JVM would cost a lease. */
   private static final Duration SHORTEST = Duration.ofSeconds(2);
 
@@ -75,7 +77,7 @@ public record FailoverTiming(Duration failover) {
     return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
   }
 
-  /** How often a node renews its lease. */
+  @Override
   public Duration heartbeat() {
     return failover.dividedBy(10);
   }
@@ -90,9 +92,19 @@ public record FailoverTiming(Duration failover) {
     return failover.multipliedBy(9).dividedBy(20);
   }
 
+  @Override
+  public Duration lease(Duration after) {
+    return lease();
+  }
+
   /** The time between the stop signal and the forced end of a task whose lease has expired. */
   public Duration stopGrace() {
     return failover.dividedBy(20);
+  }
+
+  @Override
+  public Duration stopGrace(Duration own) {
+    return Collections.min(List.of(own, stopGrace()));
   }
 
   /**
@@ -103,9 +115,60 @@ public record FailoverTiming(Duration failover) {
     return lease().plus(stopGrace().multipliedBy(2));
   }
 
-  /** How long a node whose connection has closed may take to open another before it is down. */
+  @Override
+  public Duration fence(Duration after, Duration ownGrace) {
+    return fence();
+  }
+
+  @Override
   public Duration reconnect() {
     Duration beats = heartbeat().multipliedBy(2);
     return beats.compareTo(LONGEST_RECONNECT) < 0 ? beats : LONGEST_RECONNECT;
+  }
+
+  @Override
+  public boolean hasFailoverTime() {
+    return true;
+  }
+
+  @Override
+  public Duration heartbeatRetry() {
+    return heartbeat();
+  }
+
+  /**
+   * A node has to find the next leader before its lease expires. One that is told of elections
+   * knows that a leader who stays in office is merely slow, and that a new connection would not
+   * help.
+   */
+  @Override
+  public int maxUnansweredHeartbeats(boolean toldOfElections) {
+    return toldOfElections ? 5 : 2;
+  }
+
+  @Override
+  public Duration maxBackoff() {
+    return reconnect().dividedBy(2);
+  }
+
+  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
+  @Override
+  public Duration registrationTimeout(int unanswered) {
+    return Collections.min(List.of(lease().multipliedBy(1L + unanswered), DockerTiming.MAX_WAIT));
+  }
+
+  @Override
+  public Duration registrationWindow() {
+    return reconnect();
+  }
+
+  @Override
+  public Duration minReconnectGrace() {
+    return fence();
+  }
+
+  @Override
+  public Duration isolationLimit(Duration after) {
+    return Collections.max(List.of(after, lease()));
   }
 }

@@ -107,6 +107,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Map<String, LocalNode> stopped = new ConcurrentHashMap<>();
 
   private final Loop agentLoop;
+  private final Loop watchLoop;
   private final EmbeddedNetwork network;
   private final Host host;
   private int lastAddress;
@@ -127,7 +128,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       }
     }
     this.agentLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-agents"));
-    Loop watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
+    this.watchLoop = resources.own(options.time().newLoop("swarm-" + options.name() + "-watch"));
     this.network = new EmbeddedNetwork(options, watchLoop, this::view);
     resources.own(network.lease());
     this.host = new Host(options, watchLoop, this, this, network);
@@ -290,7 +291,12 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     NameResolver names = faults == null ? network.names() : faults.names(network.names());
     Agent agent =
         new AgentAssembly(id, address, runtime, said -> said.withHostname(node.name()))
-            .agent(agentLoop, options.time().newChance(), members.seenFrom(node.name()), names);
+            .agent(
+                agentLoop,
+                watchLoop,
+                options.time().newChance(),
+                members.seenFrom(node.name()),
+                names);
     agent.countConnectionsOf(all -> takeConnections(id, all));
     LocalNode local = new LocalNode(id, node, address, runtime, agent);
     localNodes.put(id, local);

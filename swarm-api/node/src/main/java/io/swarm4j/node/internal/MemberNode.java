@@ -182,13 +182,17 @@ public final class MemberNode implements AutoCloseable {
     }
     agent =
         new AgentAssembly(identity().node(), address, runtime, this::describe)
-            .agent(agentLoop, time.newChance(), orLocalLeader(remote), names());
+            .agent(
+                agentLoop,
+                resources.own(time.newLoop(name + "-lease")),
+                time.newChance(),
+                orLocalLeader(remote),
+                names());
     tasks =
         resources.own(
             new OwnTasks(agent.node(), address, time, () -> roles.execute(this::forgetSwarm)));
     agent.tell(tasks);
     agent.countConnectionsOf(this::takeConnections);
-    agent.watchLeaseOn(resources.own(time.newLoop(name + "-lease")));
     NodeNetworks plane = new NodeNetworks(agentLoop, state::view, Duration.ZERO);
     if (network != null) {
       plane.add(settings.hostname(), network);

@@ -2,26 +2,23 @@ package io.swarm4j.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.FailoverTiming;
-import io.swarm4j.time.Loop;
-import io.swarm4j.time.RealTime;
-import io.swarm4j.time.Time;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A failover time of 60 s makes a lease of 27 s. */
-class NodeLeaseTest {
+class FencingTest {
   private final FakeManager manager = new FakeManager();
   private final Assignment fenced =
       manager.newTask(
@@ -91,7 +88,7 @@ class NodeLeaseTest {
     manager.start().assign(true, fenced);
     manager.unconfirmed = Duration.ofMinutes(1);
 
-    manager.passSeconds(6);
+    manager.passSeconds(28);
 
     assertThat(manager.state(fenced)).isEqualTo(TaskState.SHUTDOWN);
   }
@@ -106,29 +103,53 @@ class NodeLeaseTest {
     assertEndsAfter(27);
   }
 
-  /** On real loops, whose threads wake in any order after a pause of the process. */
   @Test
-  @Timeout(60)
-  void aRenewalThatOvertakesTheWatchdogDoesNotUndoAnExpiry() {
-    List<FailoverTiming> expiries = new CopyOnWriteArrayList<>();
-    Time time = new RealTime();
-    try (Loop agent = time.newLoop("agent");
-        Loop watchdog = time.newLoop("lease")) {
-      NodeLease lease = new NodeLease(agent, expiries::add);
-      lease.watchOn(watchdog);
-      Duration failover = Duration.ofMinutes(10);
-      Runnable expireAndRenew =
-          () -> {
-            lease.renew(failover, failover, agent.now());
-            lease.renew(failover, Duration.ZERO, agent.now());
-          };
+  void anUnconfirmedAnswerTakesNothingOfALeaseAway() {
+    manager.start().assign(true, fenced);
+    manager.unconfirmed = Duration.ofDays(1);
 
-      CompletableFuture.runAsync(
-              () -> CompletableFuture.runAsync(expireAndRenew, agent).join(), watchdog)
-          .thenRunAsync(() -> {}, watchdog)
-          .thenRunAsync(() -> {}, agent)
-          .join();
-    }
-    assertThat(expiries).hasSize(1);
+    assertEndsAfter(27);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {-3600, -6, 6, 3600})
+  void aStepOfTheWallClockWhileAnAnswerIsOnItsWayChangesNoLease(int seconds) {
+    manager.start().assign(true, fenced);
+    manager.answers = false;
+    manager.passSeconds(6);
+    Instant sent = ((ToManager.Heartbeat) manager.heard.get(manager.heard.size() - 1)).sent();
+    manager.time.skew(manager.loop, Duration.ofSeconds(seconds));
+    manager.passSeconds(6);
+
+    manager.tell(
+        new ToNode.HeartbeatHeard(
+            1, Duration.ofSeconds(5), 1, manager.failover, Duration.ZERO, sent, null));
+
+    assertEndsAfter(20);
+  }
+
+  @Test
+  void aShorterFailoverTimeShortensTheLease() {
+    manager.start().assign(true, fenced);
+    manager.failover = Duration.ofSeconds(20);
+    manager.passSeconds(5);
+    manager.answers = false;
+
+    assertEndsAfter(9);
+  }
+
+  /** After a pause of the process, an answer can be handled before the watchdog has woken. */
+  @Test
+  void aLeaseExpiresWithoutATimerAndNoRenewalUndoesThat() {
+    MonotonicTime start = MonotonicTime.now(manager.loop);
+    TaskLease lease = new TaskLease(manager.loop, start.plus(Duration.ofSeconds(2)));
+    manager.passSeconds(1);
+    assertThat(lease.isHeld()).isTrue();
+
+    manager.passSeconds(1);
+    assertThat(lease.isHeld()).isFalse();
+
+    lease.renew(start.plus(Duration.ofHours(1)));
+    assertThat(lease.isHeld()).isFalse();
   }
 }
