@@ -3,8 +3,8 @@ package io.swarm4j.agent;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -219,11 +219,11 @@ public final class BlockingWork implements Executor, AutoCloseable {
   }
 
   private void join(List<Thread> workers) {
-    Instant end = loop.now().plusMillis(JOIN_MILLIS);
+    MonotonicTime end = MonotonicTime.now(loop).plus(Duration.ofMillis(JOIN_MILLIS));
     try {
       for (Thread worker : workers) {
         if (worker != Thread.currentThread()) {
-          long left = Duration.between(loop.now(), end).toMillis();
+          long left = MonotonicTime.now(loop).until(end).toMillis();
           worker.join(Math.max(1, Math.min(left, JOIN_MILLIS)));
         }
       }

@@ -5,6 +5,7 @@ import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
@@ -37,7 +38,7 @@ final class HealthMonitor implements RunningCheck {
   private final String name;
   private final HealthCheck check;
   private final BiConsumer<RunningCheck, TaskHealth.Result> listener;
-  private final Instant startPeriodEnd;
+  private final MonotonicTime startPeriodEnd;
   private TaskHealth.State verdict;
   private int failures;
   private @Nullable CompletionStage<ProbeResult> asked;
@@ -65,7 +66,7 @@ final class HealthMonitor implements RunningCheck {
     this.check = check;
     this.verdict = verdict;
     this.listener = listener;
-    this.startPeriodEnd = loop.now().plus(or(check.startPeriod(), Duration.ZERO));
+    this.startPeriodEnd = MonotonicTime.now(loop).plus(or(check.startPeriod(), Duration.ZERO));
     this.timer = loop.schedule(interval(), this::probe);
   }
 
@@ -89,7 +90,7 @@ final class HealthMonitor implements RunningCheck {
   }
 
   private boolean inStartPeriod() {
-    return verdict == TaskHealth.State.STARTING && loop.now().isBefore(startPeriodEnd);
+    return verdict == TaskHealth.State.STARTING && MonotonicTime.now(loop).isBefore(startPeriodEnd);
   }
 
   private Duration interval() {

@@ -8,8 +8,8 @@ import io.swarm4j.agent.protocol.FromTask;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ final class NodeMeter {
     long unreported;
   }
 
-  private record Remembered(Sample totals, Instant since) {}
+  private record Remembered(Sample totals, MonotonicTime since) {}
 
   NodeMeter(Loop loop, Function<TaskId, @Nullable Container> containers) {
     this.loop = loop;
@@ -172,12 +172,12 @@ final class NodeMeter {
 
   /** Keeps totals that only the leader knows. */
   void remember(List<Sample> totals) {
-    Instant now = loop.now();
+    MonotonicTime now = MonotonicTime.now(loop);
     for (Sample sample : totals) {
       remembered.remove(sample.task()); // keeps the oldest first
       remembered.put(sample.task(), new Remembered(sample, now));
     }
-    Instant outdated = now.minus(REMEMBERED_FOR);
+    MonotonicTime outdated = now.minus(REMEMBERED_FOR);
     Iterator<Remembered> oldest = remembered.values().iterator();
     while (oldest.hasNext()
         && (oldest.next().since().isBefore(outdated) || remembered.size() > MOST_REMEMBERED)) {

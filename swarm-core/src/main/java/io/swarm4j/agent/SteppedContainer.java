@@ -1,12 +1,13 @@
 package io.swarm4j.agent;
 
+import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +41,7 @@ public abstract class SteppedContainer implements Container {
   private boolean launched;
   private boolean removeAsked;
   private boolean forced;
-  private @Nullable Instant endBy;
+  private @Nullable MonotonicTime endBy;
   private Timer force = Timer.NONE;
   private volatile boolean running;
 
@@ -183,7 +184,7 @@ public abstract class SteppedContainer implements Container {
   }
 
   private void beginStop(Duration grace) {
-    Instant deadline = loop.now().plus(grace);
+    MonotonicTime deadline = MonotonicTime.now(loop).plus(grace);
     if (stopped.isDone() || (endBy != null && !deadline.isBefore(endBy))) {
       return;
     }
@@ -207,7 +208,7 @@ public abstract class SteppedContainer implements Container {
   }
 
   private void end() {
-    if (endBy != null && endBy.isAfter(loop.now())) {
+    if (endBy != null && endBy.isAfter(MonotonicTime.now(loop))) {
       runSafely(this::askToEnd);
       armForce();
     } else {
@@ -218,7 +219,7 @@ public abstract class SteppedContainer implements Container {
   private void armForce() {
     force.cancel();
     if (endBy != null && !ended.isDone()) {
-      force = loop.schedule(Duration.between(loop.now(), endBy), this::force);
+      force = loop.schedule(MonotonicTime.now(loop).until(endBy), this::force);
     }
   }
 

@@ -21,6 +21,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -159,7 +160,7 @@ public final class Dispatcher implements Reconciler {
     } else if (message instanceof ToManager.Heartbeat beat) {
       liveness.answer(session, beat);
     } else if (message instanceof ToManager.Report report) {
-      session.lastHeard = loop.now();
+      session.lastHeard = MonotonicTime.now(loop);
       report(session, report);
     } else if (message instanceof ToManager.Goodbye goodbye) {
       liveness.disconnected(
@@ -179,7 +180,8 @@ public final class Dispatcher implements Reconciler {
               "node " + register.node() + " exceeded rate limit count of registrations"));
       return;
     }
-    Session session = new Session(++lastSession, register.node(), peer.out, loop.now());
+    Session session =
+        new Session(++lastSession, register.node(), peer.out, MonotonicTime.now(loop));
     peer.session = session;
     sessions.beginRegistration(session);
     writes

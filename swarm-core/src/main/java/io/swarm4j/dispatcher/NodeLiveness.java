@@ -6,16 +6,18 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
-import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.DockerTiming;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -31,27 +33,24 @@ import org.slf4j.LoggerFactory;
 final class NodeLiveness {
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-  /** Heartbeat periods without a sign of life after which a node is down. */
-  private static final int GRACE_BEATS = 3;
-
   static final String SEEKING = "node is currently trying to find new manager";
   private static final String SILENT = "heartbeat failure";
   private static final String CLOSING = "the node is shutting down";
   private static final double HEARTBEAT_JITTER = 0.1;
 
-  /** Agents take a spread of 500 ms for a swarm that is large enough for {@link Patience}. */
+  /** Agents take a spread of 500 ms for a swarm that is large enough for {@link ReconnectGrace}. */
   private static final Duration SPREAD_PER_SESSION = Duration.ofMillis(2);
 
-  private static final int MOST_REGISTRATIONS = 3;
-  private static final Duration REGISTRATION_WINDOW = Duration.ofSeconds(8);
+  private static final int MAX_REGISTRATIONS = 3;
 
   private final Store store;
   private final Loop loop;
   private final Sessions sessions;
-  private final Map<NodeId, ArrayDeque<Instant>> registrations = new LinkedHashMap<>();
+  private final Map<NodeId, ArrayDeque<MonotonicTime>> registrations = new LinkedHashMap<>();
+  private final Map<NodeId, MonotonicTime> disconnectedAt = new HashMap<>();
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
-  private final Patience patience = new Patience();
-  private final Leases leases;
+  private final ReconnectGrace reconnectGrace;
+  private final SilenceTimers silence;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
 
@@ -59,21 +58,23 @@ final class NodeLiveness {
     this.store = store;
     this.loop = loop;
     this.sessions = sessions;
-    this.leases = new Leases(loop, this::leaseExpired);
+    this.reconnectGrace = new ReconnectGrace(loop);
+    this.silence = new SilenceTimers(loop, this::leaseExpired);
   }
 
   /** Tells a node that its session is open, and awaits its heartbeats. */
   void opened(Session session) {
-    session.lastHeard = loop.now();
-    watch(session, grace(GRACE_BEATS));
-    leases.renew(session.node, timing());
+    disconnectedAt.remove(session.node);
+    session.lastHeard = MonotonicTime.now(loop);
+    watch(session, grace(DockerTiming.GRACE_BEATS));
+    silence.renew(session.node, timing());
     session.send(
         new ToNode.Registered(session.id, nextBeat(), store.term(), failover(), unconfirmed()));
   }
 
   void answer(Session session, ToManager.Heartbeat beat) {
-    session.lastHeard = loop.now();
-    leases.renew(session.node, timing());
+    session.lastHeard = MonotonicTime.now(loop);
+    silence.renew(session.node, timing());
     session.send(
         new ToNode.HeartbeatHeard(
             session.id,
@@ -104,11 +105,11 @@ final class NodeLiveness {
 
   private void markExpired(Transaction tx, NodeId id) {
     Node node = tx.node(id);
-    if (node == null || leases.isHeldBy(id) || sessions.isConnected(id)) {
+    if (node == null || silence.isRunning(id) || sessions.isConnected(id)) {
       return;
     }
-    if (control != null && node.status().state() == NodeState.UNKNOWN && patience.lasts(tx)) {
-      patience.await(control, Duration.ZERO, later -> markExpired(later, id));
+    if (control != null && node.status().state() == NodeState.UNKNOWN && reconnectGrace.lasts()) {
+      reconnectGrace.await(control, Duration.ZERO, later -> markExpired(later, id));
     } else {
       LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
       Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
@@ -136,16 +137,16 @@ final class NodeLiveness {
     }
   }
 
-  /** Attempts that are refused do not count, lest a node that tries on is locked out for ever. */
+  /** Attempts that are refused do not count, so that a node that keeps trying is not locked out. */
   boolean tooOften(NodeId node) {
-    ArrayDeque<Instant> recent = registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
-    Instant now = loop.now();
-    FailoverTiming timing = timing();
-    Duration window = timing == null ? REGISTRATION_WINDOW : timing.reconnect();
+    ArrayDeque<MonotonicTime> recent =
+        registrations.computeIfAbsent(node, id -> new ArrayDeque<>());
+    MonotonicTime now = MonotonicTime.now(loop);
+    Duration window = timing().registrationWindow();
     while (!recent.isEmpty() && !recent.peek().isAfter(now.minus(window))) {
       recent.remove();
     }
-    if (recent.size() >= MOST_REGISTRATIONS) {
+    if (recent.size() >= MAX_REGISTRATIONS) {
       return true;
     }
     recent.add(now);
@@ -160,8 +161,8 @@ final class NodeLiveness {
     return store.view().cluster().spec().failover();
   }
 
-  private @Nullable FailoverTiming timing() {
-    return FailoverTiming.ofNullable(failover());
+  private NodeTiming timing() {
+    return NodeTiming.of(store.view().cluster().spec());
   }
 
   private @Nullable Duration unconfirmed() {
@@ -170,15 +171,14 @@ final class NodeLiveness {
 
   private Duration nextBeat() {
     Control present = control;
-    FailoverTiming timing = timing();
-    Duration period = timing == null ? period() : timing.heartbeat();
+    Duration period = timing().heartbeat();
     return present == null ? period : present.chance().jitter(period, HEARTBEAT_JITTER);
   }
 
   /** Leaves a node that has lost its connection alone half of its grace to come back. */
   private Duration spread() {
     Duration wanted = SPREAD_PER_SESSION.multipliedBy(sessions.size());
-    Duration most = grace(GRACE_BEATS).dividedBy(2);
+    Duration most = grace(DockerTiming.GRACE_BEATS).dividedBy(2);
     return wanted.compareTo(most) < 0 ? wanted : most;
   }
 
@@ -188,19 +188,19 @@ final class NodeLiveness {
 
   /** One timer a session, looked at when it is due: a heartbeat costs a store to a field. */
   private void watch(Session session, Duration wait) {
-    Instant due = loop.now().plus(wait);
-    session.expiry = loop.schedule(wait, () -> look(session, due));
+    MonotonicTime due = MonotonicTime.now(loop).plus(wait);
+    session.expiry = loop.schedule(wait, () -> check(session, due));
   }
 
-  private void look(Session session, Instant due) {
+  private void check(Session session, MonotonicTime due) {
     if (!sessions.isOpen(session)) {
       return;
     }
-    Instant now = loop.now();
-    Duration silent = Duration.between(session.lastHeard, now);
-    Duration grace = grace(GRACE_BEATS);
-    if (silent.isNegative() || leases.isHeldBy(session.node)) {
-      watch(session, grace); // the clock was set back, or the lease decides
+    MonotonicTime now = MonotonicTime.now(loop);
+    Duration silent = session.lastHeard.until(now);
+    Duration grace = grace(DockerTiming.GRACE_BEATS);
+    if (silence.isRunning(session.node)) {
+      watch(session, grace); // the lease decides
     } else if (silent.compareTo(grace) < 0) {
       watch(session, grace.minus(silent));
     } else if (due.plus(period()).isBefore(now)) {
@@ -240,6 +240,7 @@ final class NodeLiveness {
       LOG.info("node {} ({}) is down: {}", node.hostname(), id, message);
       giveUpLater(marked);
     } else if (state == NodeState.DISCONNECTED) {
+      disconnectedAt.remove(id);
       expectBack(marked);
     }
   }
@@ -247,11 +248,11 @@ final class NodeLiveness {
   private void expectBack(Node node) {
     Control present = control;
     if (present != null) {
-      Duration gone = Duration.between(node.status().since(), present.now());
-      FailoverTiming timing = timing();
-      patience.await(
+      MonotonicTime now = MonotonicTime.now(loop);
+      Duration waited = disconnectedAt.computeIfAbsent(node.id(), id -> now).until(now);
+      reconnectGrace.await(
           present,
-          (timing == null ? grace(GRACE_BEATS) : timing.reconnect()).minus(gone),
+          timing().reconnect().minus(waited),
           tx -> {
             Node then = tx.node(node.id());
             if (then != null && then.status().equals(node.status())) {
@@ -289,7 +290,8 @@ final class NodeLiveness {
   void removed(NodeId node) {
     sessions.refuse(node, "node was removed", ToNode.Refused.NO_MEMBER);
     forgetRegistrations(node);
-    leases.renew(node, null);
+    disconnectedAt.remove(node);
+    silence.cancel(node);
   }
 
   void forgetRegistrations(NodeId node) {
@@ -298,7 +300,7 @@ final class NodeLiveness {
 
   /** Takes note of a node that has changed or was deleted. */
   void nodeChanged(Transaction tx, NodeId node) {
-    patience.note(tx, node);
+    reconnectGrace.note(tx, node);
   }
 
   /** This manager begins to lead, and has heard of no node yet. */
@@ -307,17 +309,17 @@ final class NodeLiveness {
     controlLoop = writes;
     for (Node node : tx.nodes()) {
       if (!node.status().isLeaseExpired()) {
-        leases.renew(node.id(), FailoverTiming.of(tx.cluster().spec()));
+        silence.renew(node.id(), NodeTiming.of(tx.cluster().spec()));
       }
       if (node.status().state() == NodeState.DOWN) {
         giveUpLater(node);
       } else {
         unmarked.add(node.id());
-        patience.note(tx, node.id());
+        reconnectGrace.note(tx, node.id());
       }
     }
     markUnknown(tx);
-    patience.await(newControl, grace(Patience.ELECTION_BEATS), this::giveUpUnknown);
+    reconnectGrace.await(newControl, grace(ReconnectGrace.ELECTION_BEATS), this::giveUpUnknown);
   }
 
   /** Marks the nodes of the previous leader as unknown, as many as the transaction takes. */
@@ -337,7 +339,7 @@ final class NodeLiveness {
 
   private void giveUpUnknown(Transaction tx) {
     for (Node node : tx.nodes()) {
-      if (node.status().state() == NodeState.UNKNOWN && !leases.isHeldBy(node.id())) {
+      if (node.status().state() == NodeState.UNKNOWN && !silence.isRunning(node.id())) {
         if (tx.isFull()) {
           Objects.requireNonNull(control).after(Duration.ZERO, this::giveUpUnknown);
           return;
@@ -350,9 +352,10 @@ final class NodeLiveness {
   /** This manager no longer leads. */
   void end() {
     control = null;
-    leases.end();
-    patience.end();
+    silence.end();
+    reconnectGrace.end();
     registrations.clear();
+    disconnectedAt.clear();
     unmarked.clear();
   }
 }

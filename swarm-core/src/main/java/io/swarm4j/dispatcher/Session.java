@@ -5,7 +5,7 @@ import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Timer;
-import java.time.Instant;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ final class Session {
   final Map<Long, StreamSwitch.Listener> streams = new ConcurrentHashMap<>();
 
   private long sequence;
-  Instant lastHeard;
+  MonotonicTime lastHeard;
 
   /** Whether the node has said that it is ending its tasks. */
   boolean closing;
@@ -35,7 +35,7 @@ final class Session {
 
   Timer expiry = Timer.NONE;
 
-  Session(long id, NodeId node, Consumer<ToNode> out, Instant now) {
+  Session(long id, NodeId node, Consumer<ToNode> out, MonotonicTime now) {
     this.id = id;
     this.node = node;
     this.out = out;

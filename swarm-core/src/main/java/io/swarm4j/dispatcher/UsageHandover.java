@@ -13,8 +13,8 @@ import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.State;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,7 +35,7 @@ final class UsageHandover {
   private final ControlLoop writes;
   private final NodeStreams streams;
   private final UsageLedger ledger;
-  private final Instant ledSince;
+  private final MonotonicTime ledSince;
   private boolean received;
 
   UsageHandover(Loop loop, ControlLoop writes, NodeStreams streams, UsageLedger ledger) {
@@ -43,21 +43,21 @@ final class UsageHandover {
     this.writes = writes;
     this.streams = streams;
     this.ledger = ledger;
-    this.ledSince = loop.now();
+    this.ledSince = MonotonicTime.now(loop);
   }
 
-  Instant ledSince() {
+  MonotonicTime ledSince() {
     return ledSince;
   }
 
   /** Completes once this leader knows what earlier ones have answered. */
   CompletionStage<Void> received() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    look(done, loop.now().plus(REGISTRATION));
+    look(done, MonotonicTime.now(loop).plus(REGISTRATION));
     return done;
   }
 
-  private void look(CompletableFuture<Void> done, Instant end) {
+  private void look(CompletableFuture<Void> done, MonotonicTime end) {
     if (received) {
       done.complete(null);
       return;
@@ -71,7 +71,7 @@ final class UsageHandover {
               } else if (have) {
                 received = true;
                 done.complete(null);
-              } else if (loop.now().isBefore(end)) {
+              } else if (MonotonicTime.now(loop).isBefore(end)) {
                 loop.schedule(LOOK, () -> look(done, end));
               } else {
                 done.completeExceptionally(

@@ -25,6 +25,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +54,7 @@ final class UsageSurvey {
   private final UsageLedger ledger;
   private final UsageHandover handover;
   private final Instant at;
-  private final Instant awaitNodesUntil;
+  private final MonotonicTime awaitNodesUntil;
   private final Map<NodeId, List<TaskId>> asked = new LinkedHashMap<>();
   private final Set<NodeId> waiting = new LinkedHashSet<>();
   private final Map<NodeId, List<Sample>> samples = new LinkedHashMap<>();
@@ -144,7 +145,7 @@ final class UsageSurvey {
       silent.retainAll(Set.copyOf(measured.silent()));
       answered(node, "got no figures from its runtime in time", silent);
     } else if (part instanceof FromTask.End end && end.outcome() instanceof Outcome.Failed) {
-      if (waiting.contains(node.id()) && loop.now().isBefore(awaitNodesUntil)) {
+      if (waiting.contains(node.id()) && MonotonicTime.now(loop).isBefore(awaitNodesUntil)) {
         loop.schedule(RETRY, () -> ask(node));
       } else {
         failed(node, "is not connected to the leader");

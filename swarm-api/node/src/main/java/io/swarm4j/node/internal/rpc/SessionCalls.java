@@ -10,8 +10,8 @@ import io.swarm4j.node.internal.relay.NetworkStatePublisher;
 import io.swarm4j.node.internal.relay.NetworkSubscription;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.security.NodeIdentity;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -135,7 +135,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     private final Versions versions;
     private final Managers.Link link;
     private final NetworkSubscription subscription;
-    private volatile Instant lastHeard;
+    private volatile MonotonicTime lastHeard;
 
     /** Whether the subscription has begun, or never will. Of the manager's loop. */
     private boolean subscribed;
@@ -150,7 +150,7 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
       this.node = node;
       this.incarnation = incarnation;
       this.versions = AuthInterceptor.VERSIONS.get();
-      this.lastHeard = manager.loop().now();
+      this.lastHeard = MonotonicTime.now(manager.loop());
       this.subscription =
           new NetworkSubscription(
               node.node(), versions.newest() >= Versions.OWN.newest(), known, this::say);
@@ -199,12 +199,13 @@ public final class SessionCalls implements ServerCallHandler<ToManager, FromMana
     boolean isTakenBy(String newcomer) {
       Duration beat = manager.store().view().cluster().spec().heartbeatPeriod();
       Duration quiet = Duration.ofMillis((long) (beat.toMillis() * QUIET_BEATS));
-      return !incarnation.equals(newcomer) && lastHeard.plus(quiet).isAfter(manager.loop().now());
+      return !incarnation.equals(newcomer)
+          && lastHeard.plus(quiet).isAfter(MonotonicTime.now(manager.loop()));
     }
 
     @Override
     public void onMessage(ToManager message) {
-      lastHeard = manager.loop().now();
+      lastHeard = MonotonicTime.now(manager.loop());
       NodeId speaker = speaker(message);
       if (speaker != null && !speaker.equals(node.node())) {
         outbox.close(

@@ -3,11 +3,12 @@ package io.swarm4j.dispatcher;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -17,34 +18,35 @@ import java.util.function.Consumer;
  * connections no faster than it can do their handshakes, so the last node is late through no fault
  * of its own. For use on the manager's loop only.
  */
-final class Patience {
+final class ReconnectGrace {
   /** Heartbeat periods that the nodes of an earlier leader have to find the next. */
   static final int ELECTION_BEATS = 6;
 
   /** The fewest awaited nodes that make the leader wait longer. */
   private static final int MANY = 250;
 
-  /** Longer than an agent backs off from a busy leader, whatever the heartbeat period. */
-  private static final Duration SHORTEST = Duration.ofSeconds(30);
-
   private static final Duration PER_NODE = Duration.ofMillis(20);
 
   private final Set<NodeId> awaited = new HashSet<>();
+  private final Loop loop;
   private int peak;
   private int fewest;
-  private Instant until = Instant.MIN;
+  private MonotonicTime until;
+
+  ReconnectGrace(Loop loop) {
+    this.loop = loop;
+    this.until = MonotonicTime.now(loop);
+  }
 
   /** Takes note of a node that may have changed or been deleted. */
   void note(Transaction tx, NodeId id) {
     Node node = tx.node(id);
     NodeState state = node == null ? NodeState.DOWN : node.status().state();
     if (state == NodeState.READY || state == NodeState.DOWN) {
-      if (awaited.remove(id) && awaited.size() < fewest && lasts(tx)) {
+      if (awaited.remove(id) && awaited.size() < fewest && lasts()) {
         waitForTheRest(tx);
       }
-    } else if (awaited.add(id)
-        && awaited.size() >= MANY
-        && (awaited.size() > peak || tx.now().isAfter(until))) {
+    } else if (awaited.add(id) && awaited.size() >= MANY && (awaited.size() > peak || !lasts())) {
       peak = awaited.size();
       waitForTheRest(tx);
     }
@@ -56,18 +58,16 @@ final class Patience {
    */
   private void waitForTheRest(Transaction tx) {
     fewest = awaited.size();
-    until = tx.now().plus(shortest(tx)).plus(PER_NODE.multipliedBy(fewest));
+    until = MonotonicTime.now(loop).plus(shortest(tx)).plus(PER_NODE.multipliedBy(fewest));
   }
 
-  /** Agents with leases hardly back off. */
   private static Duration shortest(Transaction tx) {
-    FailoverTiming timing = FailoverTiming.of(tx.cluster().spec());
-    return timing == null ? SHORTEST : timing.fence();
+    return NodeTiming.of(tx.cluster().spec()).minReconnectGrace();
   }
 
   /** Whether the leader is waiting for many nodes, or for the last of them. */
-  boolean lasts(Transaction tx) {
-    return until.isAfter(tx.now());
+  boolean lasts() {
+    return until.isAfter(MonotonicTime.now(loop));
   }
 
   /** Calls {@code giveUp} after {@code usual}, or later while many nodes are awaited. */
@@ -75,8 +75,8 @@ final class Patience {
     control.after(
         usual,
         tx -> {
-          if (lasts(tx)) { // the end comes closer when nodes return
-            Duration rest = Duration.between(tx.now(), until);
+          if (lasts()) { // the end comes closer when nodes return
+            Duration rest = MonotonicTime.now(loop).until(until);
             await(control, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
           } else {
             giveUp.accept(tx);
@@ -87,6 +87,6 @@ final class Patience {
   /** This manager no longer leads. */
   void end() {
     awaited.clear();
-    until = Instant.MIN;
+    until = MonotonicTime.now(loop);
   }
 }
