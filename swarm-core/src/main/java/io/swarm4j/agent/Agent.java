@@ -232,7 +232,7 @@ public final class Agent implements AutoCloseable {
       expelled = false;
       streams = new TaskStreams(loop, session, Agent.this::container, meter, link::send);
       for (TaskRun run : runs.values()) {
-        if (run.isAssigned()) { // of others the manager knows more
+        if (run.isAssigned() && !run.isAbandoned()) { // of others the manager knows more
           reporter.add(run.id(), run.status());
         }
       }
@@ -359,7 +359,9 @@ public final class Agent implements AutoCloseable {
       fencing.release(run);
     }
     if (runs.containsKey(run.id())) {
-      reporter.add(run.id(), run.status());
+      if (run.isAssigned()) { // a container that was found is reported when a manager asks for it
+        reporter.add(run.id(), run.status());
+      }
       listener.changed(run.id(), run.status());
       reporter.plan();
     }

@@ -155,6 +155,11 @@ final class TaskRun {
   /** A container that was found running is watched over as before. */
   private void resume(Assignment latest) {
     TaskStatus known = latest.task().status();
+    if (isFenced() && isOver() && known.state().isTerminal()) {
+      // The container was found ended. It may be a copy of one that still runs on another machine.
+      abandon();
+      return;
+    }
     if (status.state() == TaskState.RUNNING && !known.state().isTerminal()) {
       boolean healthy = known.state() == TaskState.RUNNING;
       status =

@@ -31,6 +31,7 @@ final class AssignmentRouter {
   private final Loop loop;
   private final EndpointGate gate;
   private final Sessions sessions;
+  private final Leases leases;
   private final TaskConnections connections;
   private final Consumer<NodeId> removed;
   private final Set<TaskId> withdrawing = new LinkedHashSet<>();
@@ -41,12 +42,14 @@ final class AssignmentRouter {
       Loop loop,
       EndpointGate gate,
       Sessions sessions,
+      Leases leases,
       TaskConnections connections,
       Consumer<NodeId> removed) {
     this.store = store;
     this.loop = loop;
     this.gate = gate;
     this.sessions = sessions;
+    this.leases = leases;
     this.connections = connections;
     this.removed = removed;
   }
@@ -58,23 +61,17 @@ final class AssignmentRouter {
     for (Task task : view.tasksOn(session.node)) {
       if (!task.state().isBefore(TaskState.ASSIGNED)) {
         boolean held = isStopping(task) && mustHold(task, view.revision());
-        all.add(AssignmentSource.of(view, held ? task.withDesiredState(TaskState.RUNNING) : task));
+        all.add(assignment(session, view, held ? task.withDesiredState(TaskState.RUNNING) : task));
       }
     }
     session.sendAll(all);
   }
 
   void committed(Commit commit) {
-    if (sessions.size() == 0) {
-      return;
-    }
     Set<Session> touched = new LinkedHashSet<>();
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Task task && task.nodeId() != null) {
-        Session session = sessions.of(task.nodeId());
-        if (session != null) {
-          route(session, (Task) change.before(), (Task) change.after(), commit, touched);
-        }
+        taskChanged(task, change, commit, touched);
       } else if (change.before() instanceof Node node && change.after() == null) {
         removed.accept(node.id());
       } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
@@ -84,11 +81,34 @@ final class AssignmentRouter {
     touched.forEach(Session::flush);
   }
 
+  private void taskChanged(Task task, Change change, Commit commit, Set<Session> touched) {
+    Task before = (Task) change.before();
+    boolean expired = false;
+    if (change.after() == null || task.state().isTerminal()) {
+      expired = leases.ended(task.id());
+    } else if (before == null || before.state().isBefore(TaskState.ASSIGNED)) {
+      leases.assigned(commit.after(), task);
+    }
+    Session session = sessions.of(task.nodeId());
+    if (session != null && expired && change.after() != null) {
+      session.update(assignment(session, commit.after(), task));
+      touched.add(session);
+    } else if (session != null) {
+      route(session, before, (Task) change.after(), commit, touched);
+    }
+  }
+
+  /** The one place where assignments are made, so that every fenced task passes its lease. */
+  private Assignment assignment(Session session, View view, Task task) {
+    return AssignmentSource.of(
+        view, view.specOf(task).isFenced() ? leases.present(session, task) : task);
+  }
+
   private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
     for (Task task : AssignmentSource.refreshedBy(view.in(scope), news)) {
       Session session = sessions.of(task.nodeId());
       if (session != null) {
-        session.update(AssignmentSource.of(view, task));
+        session.update(assignment(session, view, task));
         touched.add(session);
       }
     }
@@ -122,7 +142,7 @@ final class AssignmentRouter {
         return;
       }
     }
-    session.update(AssignmentSource.of(commit.after(), after));
+    session.update(assignment(session, commit.after(), after));
     touched.add(session);
   }
 
@@ -154,11 +174,18 @@ final class AssignmentRouter {
   }
 
   private void stop(TaskId id) {
+    if (withdrawing.remove(id)) {
+      resend(id);
+    }
+  }
+
+  /** Tells a task's node once more what is wanted of it, unless its stop is held back. */
+  void resend(TaskId id) {
     Task task = store.view().task(id);
-    if (withdrawing.remove(id) && task != null && task.nodeId() != null) {
+    if (!withdrawing.contains(id) && task != null && task.nodeId() != null) {
       Session session = sessions.of(task.nodeId());
       if (session != null) {
-        session.update(AssignmentSource.of(store.view(), task));
+        session.update(assignment(session, store.view(), task));
         session.flush();
       }
     }

@@ -7,6 +7,7 @@ import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.agent.protocol.TaskRequest;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
@@ -49,6 +50,7 @@ public final class Dispatcher implements Reconciler {
   private final TaskConnections connections;
   private final UsageLedger ledger = new UsageLedger();
   private final NodeLiveness liveness;
+  private final Leases leases;
   private final AssignmentRouter router;
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
@@ -61,8 +63,16 @@ public final class Dispatcher implements Reconciler {
     this.loop = loop;
     this.connections = new TaskConnections(store, loop, streams);
     this.liveness = new NodeLiveness(store, loop, sessions);
-    this.router = new AssignmentRouter(store, loop, gate, sessions, connections, liveness::removed);
-    store.onCommit(router::committed);
+    this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
+    this.router =
+        new AssignmentRouter(store, loop, gate, sessions, leases, connections, liveness::removed);
+    store.onCommit(
+        commit -> {
+          if (control != null) {
+            liveness.committed(commit);
+            router.committed(commit);
+          }
+        });
   }
 
   /** Tells the dispatcher through which loop it writes; before the store is opened. */
@@ -186,7 +196,7 @@ public final class Dispatcher implements Reconciler {
     sessions.beginRegistration(session);
     writes
         .submit(tx -> markReady(tx, register))
-        .whenComplete((known, failure) -> registered(peer, session, known, failure));
+        .whenComplete((known, failure) -> registered(peer, session, register, known, failure));
   }
 
   private void unfit(Peer peer, ToManager.Unfit unfit) {
@@ -212,7 +222,11 @@ public final class Dispatcher implements Reconciler {
   }
 
   private void registered(
-      Peer peer, Session session, @Nullable Boolean known, @Nullable Throwable failure) {
+      Peer peer,
+      Session session,
+      ToManager.Register register,
+      @Nullable Boolean known,
+      @Nullable Throwable failure) {
     sessions.endRegistration(session);
     if (failure != null) {
       peer.out.accept(new ToNode.Refused(String.valueOf(failure.getMessage())));
@@ -222,7 +236,7 @@ public final class Dispatcher implements Reconciler {
     } else if (control == null) {
       peer.out.accept(new ToNode.Refused(NOT_LEADING));
     } else if (peer.session == session) {
-      open(session);
+      open(session, register.inventory());
       if (peer.closed) {
         liveness.disconnected(session, NodeLiveness.SEEKING);
       }
@@ -251,9 +265,12 @@ public final class Dispatcher implements Reconciler {
     return true;
   }
 
-  private void open(Session session) {
+  private void open(Session session, ToManager.@Nullable Inventory inventory) {
     sessions.open(session);
     liveness.opened(session);
+    if (inventory != null) {
+      inventory.tasks().forEach(task -> leases.claim(session, task));
+    }
     router.sendAll(session);
     streams.opened(session);
   }
@@ -262,6 +279,11 @@ public final class Dispatcher implements Reconciler {
     ControlLoop writes = controlLoop;
     if (writes == null || sessions.isRegistering(session.node)) {
       return; // the next session, which may be of another life of the node, reports all again
+    }
+    for (ToManager.TaskReport task : report.tasks()) {
+      if (leases.claim(session, task.task()) && !task.status().state().isTerminal()) {
+        router.resend(task.task()); // to an agent of version 0.2.0, which has no inventory
+      }
     }
     List<Sample> usage = report.sequence() > session.lastReport ? report.usage() : List.of();
     session.lastReport = Math.max(session.lastReport, report.sequence());
@@ -300,6 +322,7 @@ public final class Dispatcher implements Reconciler {
     control = newControl;
     handover = new UsageHandover(loop, Objects.requireNonNull(controlLoop), streams, ledger);
     ledger.begin(newControl, tx);
+    leases.begin(newControl, controlLoop, tx);
     liveness.begin(newControl, Objects.requireNonNull(controlLoop), tx);
   }
 
@@ -309,8 +332,11 @@ public final class Dispatcher implements Reconciler {
       if (change.latest() instanceof Node node) {
         liveness.nodeChanged(tx, node.id());
         if (change.after() == null) {
-          Orphans.orphanAll(tx, node.id(), "Task belonged to a node that has been deleted");
+          Orphans.orphanUnheld(tx, node.id(), "Task belonged to a node that has been deleted");
         }
+      } else if (change.before() instanceof Cluster before
+          && change.after() instanceof Cluster after) {
+        leases.clusterChanged(before, after, tx);
       }
     }
     liveness.markUnknown(tx);
@@ -325,6 +351,7 @@ public final class Dispatcher implements Reconciler {
         "the manager no longer leads the swarm",
         new ToNode.Refused("this manager no longer leads the swarm"));
     liveness.end();
+    leases.end();
     router.end();
   }
 }

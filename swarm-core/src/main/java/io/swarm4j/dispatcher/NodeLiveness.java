@@ -2,6 +2,7 @@ package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
@@ -10,6 +11,8 @@ import io.swarm4j.model.internal.DockerTiming;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
@@ -98,7 +101,9 @@ final class NodeLiveness {
     }
   }
 
-  private void leaseExpired(NodeId id) {
+  /** A node has been silent for longer than its lease. */
+  void leaseExpired(NodeId id) {
+    silence.cancel(id);
     sessions.refuse(id, SILENT, new ToNode.Refused("its lease has expired"));
     write(tx -> markExpired(tx, id));
   }
@@ -284,6 +289,33 @@ final class NodeLiveness {
             Orphans.orphanLost(tx, then.id(), "node was down for too long");
           }
         });
+  }
+
+  /**
+   * When the swarm gets a failover time, all nodes register again and learn it. With Docker's
+   * timing one could otherwise start a fenced task, and keep it longer than the leader now waits.
+   */
+  void committed(Commit commit) {
+    for (Change change : commit.changes()) {
+      if (change.before() instanceof Cluster before
+          && change.after() instanceof Cluster after
+          && before.spec().failover() == null
+          && after.spec().failover() != null) {
+        String why = "the swarm has got a failover time";
+        for (NodeId node : sessions.nodes()) {
+          sessions.refuse(node, why, new ToNode.Refused(why));
+          forgetRegistrations(node);
+          Objects.requireNonNull(control)
+              .after(NodeTiming.of(before.spec()).reconnect(), tx -> markIfNeverBack(tx, node));
+        }
+      }
+    }
+  }
+
+  private void markIfNeverBack(Transaction tx, NodeId node) {
+    if (!silence.isRunning(node)) {
+      mark(tx, node, NodeState.DOWN, SILENT);
+    }
   }
 
   /** A node is no member any more. */

@@ -14,9 +14,24 @@ import io.swarm4j.store.Transaction;
 public final class Orphans {
   private Orphans() {}
 
-  /** Marks all tasks of the node that have not ended as orphaned. */
+  /**
+   * Marks all tasks of the node that have not ended as orphaned. This is the use of force: the
+   * successor of a fenced task starts at once, although that task may still run.
+   */
   public static void orphanAll(Transaction tx, NodeId node, String why) {
-    tx.tasksOn(node).forEach(task -> orphan(tx, task, node, why));
+    String forced = why + "; by force, so its successor does not wait for its lease";
+    tx.tasksOn(node).forEach(task -> orphan(tx, task, node, hasLease(tx, task) ? forced : why));
+  }
+
+  /** The same without force: fenced tasks end when their {@link Leases lease} does. */
+  static void orphanUnheld(Transaction tx, NodeId node, String why) {
+    tx.tasksOn(node).stream()
+        .filter(task -> !hasLease(tx, task))
+        .forEach(task -> orphan(tx, task, node, why));
+  }
+
+  private static boolean hasLease(Transaction tx, Task task) {
+    return !task.state().isBefore(TaskState.ASSIGNED) && tx.specOf(task).isFenced();
   }
 
   /**
@@ -25,7 +40,7 @@ public final class Orphans {
    */
   static void orphanLost(Transaction tx, NodeId node, String why) {
     for (Task task : tx.tasksOn(node)) {
-      if (!task.isDesiredAlive() || !isKept(tx.specOf(task))) {
+      if (!hasLease(tx, task) && (!task.isDesiredAlive() || !isKept(tx.specOf(task)))) {
         orphan(tx, task, node, why);
       }
     }

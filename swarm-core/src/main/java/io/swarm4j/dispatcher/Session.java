@@ -1,5 +1,6 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.SoleProcess;
 import io.swarm4j.agent.protocol.Assignment;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.NodeId;
@@ -40,6 +41,10 @@ final class Session {
     this.node = node;
     this.out = out;
     this.lastHeard = now;
+  }
+
+  boolean isOfSoleProcess() {
+    return out instanceof SoleProcess;
   }
 
   void send(ToNode message) {

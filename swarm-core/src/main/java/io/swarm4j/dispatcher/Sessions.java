@@ -76,8 +76,12 @@ final class Sessions {
     }
   }
 
+  List<NodeId> nodes() {
+    return List.copyOf(open.keySet());
+  }
+
   void refuseAll(String why, ToNode.Refused refusal) {
-    List.copyOf(open.keySet()).forEach(node -> refuse(node, why, refusal));
+    nodes().forEach(node -> refuse(node, why, refusal));
   }
 
   private void closed(Session session, String why) {

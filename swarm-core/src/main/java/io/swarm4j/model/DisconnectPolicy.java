@@ -45,9 +45,10 @@ public sealed interface DisconnectPolicy {
   /**
    * At most one task of a slot runs at any time. The node stops it when it has had no contact with
    * a manager for {@code after}. A successor starts only when its predecessor has ended, or when
-   * that time, the stop grace period and one heartbeat period have passed since the node went down.
-   * Each task has a fencing token, {@link Task#generation}, that is higher than all earlier ones. A
-   * store can refuse lower tokens, for example those of a machine that was suspended.
+   * that time, the stop grace period and one heartbeat period have passed since the node went down;
+   * the predecessor is then {@linkplain TaskState#ORPHANED orphaned}. Each task has a fencing
+   * token, {@link Task#generation}, that is higher than all earlier ones. A store can refuse lower
+   * tokens, for example those of a machine that was suspended.
    *
    * <p>In a swarm with {@link ClusterSpec#failover}, the node's lease takes the place of these
    * times.

@@ -17,7 +17,9 @@ public record NodeStatus(NodeState state, String message, String address, Instan
   private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
   /**
-   * Whether the node runs no fenced task any more, in a swarm with {@link ClusterSpec#failover}.
+   * Whether the message says that the node has been silent for longer than a lease, in a swarm with
+   * {@link ClusterSpec#failover}. No successor depends on it: a fenced task whose lease has expired
+   * is {@link TaskState#ORPHANED}.
    */
   public boolean isLeaseExpired() {
     return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);

@@ -33,7 +33,8 @@ final class NewTasks {
    */
   static Task create(
       Control control, Transaction tx, Service service, SlotKey slot, int iteration) {
-    return put(control, tx, service, slot, iteration, start(tx, service, slot), null, null);
+    return put(
+        control, tx, service, slot, iteration, start(tx, service, slot, iteration), null, null);
   }
 
   /**
@@ -67,7 +68,7 @@ final class NewTasks {
       @Nullable NodeId node) {
     Start start =
         takeover.startsFirst()
-            ? start(tx, service, last.slot())
+            ? start(tx, service, last.slot(), 0)
             : new Start(TaskState.READY, new Reason.AwaitingPredecessor(last.id()), "");
     return put(control, tx, service, last.slot(), 0, start, takeover, node);
   }
@@ -75,7 +76,13 @@ final class NewTasks {
   /** How far a new task may go at once, and why no further. */
   private record Start(TaskState desired, @Nullable Reason held, String err) {}
 
-  private static Start start(Transaction tx, Service service, SlotKey slot) {
+  private static Start start(Transaction tx, Service service, SlotKey slot, int iteration) {
+    if (service.forSlot(slot).spec().isFenced()) {
+      List<Task> holders = FenceGate.holders(tx, service.id(), slot, iteration);
+      if (!holders.isEmpty()) {
+        return new Start(TaskState.READY, new Reason.AwaitingPredecessor(holders.get(0).id()), "");
+      }
+    }
     Dependency unmet = Dependencies.unmet(tx, service.scope(), service.forSlot(slot).spec());
     if (unmet != null) {
       return new Start(TaskState.READY, Dependencies.reason(unmet), Dependencies.text(unmet));

@@ -1,17 +1,13 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Reason;
-import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Tasks that are ready and run once a delay has passed and all whom they follow have ended.
  *
  * <p>An old task that does not end, on a node in reach, is waited for during its stop grace period
- * and a minute more; one of a fenced service until it is certain that it does not run any more.
+ * and a minute more; one of a fenced service until it has ended ({@link FenceGate}).
  */
 final class PendingStarts {
   /** Time that a node has to end a task beyond the task's grace period. */
@@ -143,7 +139,7 @@ final class PendingStarts {
    * for.
    */
   static List<Task> endingIn(Transaction tx, ServiceId service, SlotKey slot) {
-    List<Task> ending = new ArrayList<>(ofRemovedNamesakes(tx, service, slot));
+    List<Task> ending = new ArrayList<>(FenceGate.ofRemovedNamesakes(tx, service, slot));
     tx.tasksIn(service, slot).stream()
         .filter(task -> !task.isDesiredAlive())
         .filter(task -> mustBeAwaited(tx, task))
@@ -151,38 +147,14 @@ final class PendingStarts {
     return ending;
   }
 
-  /**
-   * A fence also holds when its service is removed and created again: what remains of the slot. The
-   * slots of a worker of another kind, or with another number of shards, all count as the same.
-   */
-  static List<Task> ofRemovedNamesakes(Transaction tx, ServiceId id, SlotKey slot) {
-    Service service = tx.service(id);
-    if (service == null || !service.spec().isFenced()) {
-      return List.of();
-    }
-    return tx.in(service.scope()).services().stream()
-        .filter(other -> other.isRemoved() && other.name().equalsIgnoreCase(service.name()))
-        .map(
-            other ->
-                hasSameSlots(other, service)
-                    ? tx.tasksIn(other.id(), slot)
-                    : tx.tasksOf(other.id()))
-        .flatMap(List::stream)
-        .filter(task -> mustBeAwaited(tx, task))
-        .toList();
-  }
-
-  private static boolean hasSameSlots(Service one, Service other) {
-    return Objects.equals(
-        one.spec().labels().get(WorkerLabels.KIND), other.spec().labels().get(WorkerLabels.KIND));
-  }
-
   /** Whether a task may still run where that matters to the next of its slot. */
   static boolean mustBeAwaited(Transaction tx, Task old) {
     Node node = nodeOf(tx, old);
-    return node != null
-        && !old.state().isTerminal()
-        && ((isInReach(node) && !old.status().isStopping()) || tx.specOf(old).isFenced());
+    return FenceGate.mayHold(tx, old)
+        || (node != null
+            && !old.state().isTerminal()
+            && isInReach(node)
+            && !old.status().isStopping());
   }
 
   /**
@@ -254,18 +226,14 @@ final class PendingStarts {
     }
   }
 
-  /** A fenced task is waited for as long as its node is in reach, any other for a while. */
+  /** A fenced task is waited for until it has ended, any other for a while. */
   private void giveUpLater(Transaction tx, TaskId predecessor) {
     Task task = tx.task(predecessor);
     if (task == null) {
       return; // deleted in the turn in which it was told to end, as the next change will tell
     }
-    ServiceSpec spec = tx.specOf(task);
-    Node node = nodeOf(tx, task);
-    if (!spec.isFenced()) {
+    if (!tx.specOf(task).isFenced()) {
       control.after(tx.stopGraceOf(task).plus(TIME_TO_KILL), later -> giveUp(later, predecessor));
-    } else if (node != null && !isInReach(node)) {
-      awaitFence(tx, predecessor, spec, node);
     }
   }
 
@@ -284,38 +252,19 @@ final class PendingStarts {
         .anyMatch(start -> holdsRoomOf(old, tx.task(start.task)));
   }
 
-  /** Gives the node of a fenced task that is out of reach the time to end it by itself. */
-  private void awaitFence(Transaction tx, TaskId predecessor, ServiceSpec spec, Node node) {
-    if (spec.disconnect() instanceof DisconnectPolicy.Fence fence) {
-      Instant down = node.status().since();
-      Task task = Objects.requireNonNull(tx.task(predecessor));
-      Duration left = Duration.between(tx.now(), Fences.end(tx, task, fence, node));
-      control.after(
-          left.isNegative() ? Duration.ZERO : left,
-          later -> {
-            Node then = later.node(node.id());
-            if (then != null && !isInReach(then) && then.status().since().equals(down)) {
-              ended(predecessor, later);
-            }
-          });
-    }
-  }
-
-  /** A node is down or gone: no task elsewhere waits any longer for those that were there. */
+  /**
+   * A node is down or gone: no task elsewhere waits any longer for those that were there, unless
+   * they are fenced.
+   */
   void lost(Node node, Transaction tx) {
     for (TaskId predecessor : List.copyOf(byPredecessor.keySet())) {
       Task task = tx.task(predecessor);
       if (task == null) {
         ended(predecessor, tx);
-      } else if (node.id().equals(task.nodeId())) {
-        ServiceSpec spec = tx.specOf(task);
-        if (tx.node(node.id()) == null) {
-          ended(predecessor, tx);
-        } else if (spec.isFenced()) {
-          awaitFence(tx, predecessor, spec, node);
-        } else if (!isAwaitedThere(tx, task)) {
-          ended(predecessor, tx);
-        }
+      } else if (node.id().equals(task.nodeId())
+          && !FenceGate.mayHold(tx, task)
+          && (tx.node(node.id()) == null || !isAwaitedThere(tx, task))) {
+        ended(predecessor, tx);
       }
     }
   }
@@ -386,8 +335,20 @@ final class PendingStarts {
     if (starts.remove(start.task, start)) {
       Task task = tx.task(start.task);
       if (task != null && task.desiredState() == TaskState.READY && !task.state().isTerminal()) {
-        TaskWrites.release(tx, task);
+        awaitGate(tx, TaskWrites.release(tx, task));
       }
+    }
+  }
+
+  /** A task that the {@link FenceGate} has held back asks again when the holders have ended. */
+  void awaitGate(Transaction tx, Task changed) {
+    Task task = changed.desiredState() == TaskState.READY ? tx.task(changed.id()) : null;
+    if (task != null
+        && task.desiredState() == TaskState.READY
+        && task.status().reason() instanceof Reason.AwaitingPredecessor
+        && !starts.containsKey(task.id())
+        && tx.specOf(task).isFenced()) {
+      await(tx, task, FenceGate.holdersBefore(tx, task));
     }
   }
 

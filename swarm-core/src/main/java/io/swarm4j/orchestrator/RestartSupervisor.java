@@ -1,6 +1,5 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
@@ -89,8 +88,7 @@ public final class RestartSupervisor implements Reconciler {
               task ->
                   PendingStarts.mustBeAwaited(tx, task) || PendingStarts.holdsRoomOf(task, newest))
           .forEach(task -> awaited.add(task.id()));
-      PendingStarts.ofRemovedNamesakes(tx, service.id(), slot)
-          .forEach(task -> awaited.add(task.id()));
+      FenceGate.ofRemovedNamesakes(tx, service.id(), slot).forEach(task -> awaited.add(task.id()));
       Task last = tasks.size() == 1 ? null : tasks.get(tasks.size() - 2);
       Instant due = newest.meta().createdAt().plus(delay(tx, policy, history, last));
       starts.recall(tx, newest, awaited, due);
@@ -112,9 +110,6 @@ public final class RestartSupervisor implements Reconciler {
         }
       } else if (change.before() instanceof Service service && change.after() == null) {
         histories.forget(service.id());
-      } else if (change.before() instanceof Cluster before
-          && change.after() instanceof Cluster after) {
-        Fences.clusterChanged(before, after, tx);
       }
     }
     moves.reconcile(changes, tx);
@@ -133,6 +128,7 @@ public final class RestartSupervisor implements Reconciler {
         starts.toldToEnd(tx, task.id());
       }
     } else {
+      starts.awaitGate(tx, task);
       starts.placed(tx, task);
       takeovers.consider(tx, task);
     }

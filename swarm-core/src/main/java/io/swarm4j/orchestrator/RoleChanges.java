@@ -67,7 +67,7 @@ public final class RoleChanges implements Reconciler {
 
   private void consider(Transaction tx, Node node) {
     if (control != null && Seats.hasSuccessor(node)) {
-      ReplacedNodes.consider(control, tx, node.id());
+      ReplacedNodes.consider(tx, node.id());
       return;
     }
     if (node.spec().role() == node.role() || leaving.containsKey(node.id())) {

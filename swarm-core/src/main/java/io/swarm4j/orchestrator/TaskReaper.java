@@ -1,7 +1,6 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.Cluster;
-import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.Service;
@@ -11,7 +10,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -132,21 +130,11 @@ public final class TaskReaper implements Reconciler {
 
   /**
    * It would keep the ports, addresses and networks of its service from others. A fenced task stays
-   * until its node must have ended it, because a new service of the same name waits for it.
+   * until it has ended, because a new service of the same name waits for it.
    */
-  private boolean isGivenUp(Transaction tx, @Nullable Service service, Task task) {
+  private static boolean isGivenUp(Transaction tx, @Nullable Service service, Task task) {
     Node node = PendingStarts.nodeOf(tx, task);
-    if (service == null || !service.isRemoved() || node == null || !isDown(node)) {
-      return false;
-    }
-    if (tx.specOf(task).disconnect() instanceof DisconnectPolicy.Fence fence) {
-      Duration left = Duration.between(tx.now(), Fences.end(tx, task, fence, node));
-      if (left.compareTo(Duration.ZERO) > 0) {
-        control.after(left, later -> dirty.add(new Slot(task.serviceId(), task.slot())));
-        return false;
-      }
-    }
-    return true;
+    return service != null && service.isRemoved() && isDown(node) && !FenceGate.mayHold(tx, task);
   }
 
   private static boolean isDown(@Nullable Node node) {

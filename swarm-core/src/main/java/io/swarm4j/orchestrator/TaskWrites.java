@@ -7,6 +7,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Transaction;
+import java.util.List;
 
 /** The few ways in which the leader changes what it wants of a task. */
 final class TaskWrites {
@@ -42,8 +43,13 @@ final class TaskWrites {
     return tx.put(ended);
   }
 
-  /** Lets a waiting task run, unless it has services to wait for. */
+  /** Lets a waiting task run, unless it has services or a holder of its fenced slot to wait for. */
   static Task release(Transaction tx, Task task) {
+    List<Task> holders = FenceGate.holdersBefore(tx, task);
+    if (!holders.isEmpty()) {
+      Reason held = new Reason.AwaitingPredecessor(holders.get(0).id());
+      return tx.put(task.withStatus(task.status().because(held, "")));
+    }
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
     if (unmet != null && task.status().reason() instanceof Reason.NoSuitableNode) {

@@ -2,6 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Meta;
@@ -383,6 +384,7 @@ public final class SimulatedCluster implements AutoCloseable {
     submit(
             tx -> {
               if (tx.node(machine.id) != null) {
+                Orphans.orphanAll(tx, machine.id, "Task belonged to a node that has been deleted");
                 tx.delete(machine.id);
               }
               return name;

@@ -15,6 +15,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -127,7 +128,7 @@ class ClusterFormationTest {
 
   /** The simulator fails if the successor of the fenced task starts while that runs. */
   @Test
-  void aReplacedNodeThatIsOnlyCutOffStaysUntilItsFencedTaskHasEnded() {
+  void theFencedTaskOfAReplacedNodeThatIsOnlyCutOffKeepsItsSlotUntilItHasEnded() {
     cluster =
         SimulatedCluster.start(
             SimulationOptions.of(new SimulatedEngine())
@@ -158,11 +159,13 @@ class ClusterFormationTest {
     cluster.pass(ofMinutes(1));
 
     assertThat(cluster.runtime(cut).isRunning(fenced.id())).isTrue();
-    assertThat(cluster.view().node(old).role()).isEqualTo(Node.NodeRole.WORKER);
+    assertThat(cluster.view().node(old)).isNull();
+    assertThat(cluster.view().tasksIn(fenced.serviceId(), fenced.slot()))
+        .noneMatch(task -> task.desiredState() == TaskState.RUNNING);
 
     cluster.pass(ofMinutes(1).plus(ofSeconds(45)));
 
-    assertThat(cluster.view().node(old)).isNull();
+    assertThat(cluster.view().task(fenced.id()).state()).isEqualTo(TaskState.ORPHANED);
     assertThat(cluster.runningTasks()).isEqualTo(3);
   }
 

@@ -227,7 +227,10 @@ public record NodesApi(Host host) implements Nodes {
                         + node
                         + " is not down and can't be removed; stop it first, or use force");
               }
-              Orphans.orphanAll(tx, present.id(), "Task belonged to a node that has been deleted");
+              if (force) {
+                Orphans.orphanAll(
+                    tx, present.id(), "Task belonged to a node that has been deleted");
+              }
               tx.delete(present.id());
               return present.id();
             })

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.assembly;
 
+import io.swarm4j.agent.internal.SoleProcess;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.dispatcher.LocalManagers;
@@ -84,7 +85,7 @@ final class Members {
   Managers seenFrom(String node) {
     return (receiver, closed) -> {
       int index = Math.max(0, leading());
-      Managers direct = new LocalManagers(all.get(index).manager().dispatcher());
+      Managers direct = SoleProcess.over(new LocalManagers(all.get(index).manager().dispatcher()));
       return (faults == null ? direct : faults.link(node, names.get(index), direct))
           .connect(receiver, closed);
     };

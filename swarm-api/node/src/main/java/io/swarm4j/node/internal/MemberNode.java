@@ -6,6 +6,7 @@ import io.swarm4j.agent.Agent;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.internal.Sample;
+import io.swarm4j.agent.internal.SoleProcess;
 import io.swarm4j.agent.jvm.JvmRuntime;
 import io.swarm4j.agent.protocol.Managers;
 import io.swarm4j.assembly.internal.AgentAssembly;
@@ -249,11 +250,11 @@ public final class MemberNode implements AutoCloseable {
   private Managers orLocalLeader(RemoteManagers remote) {
     return (receiver, onClose) -> {
       ManagerPart part = manager;
-      Managers way =
-          part != null && part.manager().isLeading()
-              ? new LocalManagers(part.manager().dispatcher())
-              : remote;
-      return way.connect(receiver, onClose);
+      if (part == null || !part.manager().isLeading()) {
+        return remote.connect(receiver, onClose);
+      }
+      Managers local = new LocalManagers(part.manager().dispatcher());
+      return (part.isOnlyManager() ? SoleProcess.over(local) : local).connect(receiver, onClose);
     };
   }
 

@@ -1,6 +1,5 @@
 package io.swarm4j.node.internal.membership;
 
-import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Cluster;
@@ -20,7 +19,6 @@ import io.swarm4j.raft.RecoveryPlan;
 import io.swarm4j.security.NodeCredentials;
 import io.swarm4j.security.NodeIdentity;
 import io.swarm4j.store.State;
-import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.store.seal.KeyVault;
 import io.swarm4j.store.seal.UnlockKey;
@@ -130,7 +128,7 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
                 host.context(),
                 tx -> {
                   others(tx, node -> node.role() == NodeRole.MANAGER && !node.id().equals(self))
-                      .forEach(node -> remove(tx, node));
+                      .forEach(node -> tx.delete(node.id()));
                   if (tx.node(self) == null) {
                     tx.put(Bootstrap.firstNode(self, settings, "", part.whereabouts()));
                   }
@@ -140,10 +138,5 @@ public record Recovery(NodeSettings settings, @Nullable UnlockKey unlockKey) {
 
   private static List<Node> others(State state, Predicate<Node> which) {
     return state.nodes().stream().filter(which).toList();
-  }
-
-  private static void remove(Transaction tx, Node lost) {
-    Orphans.orphanAll(tx, lost.id(), "Task belonged to a manager that was given up");
-    tx.delete(lost.id());
   }
 }
