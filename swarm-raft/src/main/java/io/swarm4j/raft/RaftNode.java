@@ -469,7 +469,7 @@ final class RaftNode implements AutoCloseable {
   /** Managers of one JVM are never cut off from each other. */
   Duration unconfirmedFor() {
     return options.transport() instanceof RaftTransport.Tcp
-        ? division().unconfirmedFor(commits.followers())
+        ? division().unconfirmedFor(commits.unconfirmedMillis())
         : Duration.ZERO;
   }
 

@@ -97,8 +97,9 @@ class TcpTest {
 
     long beforeWrite = System.nanoTime();
     group.get("a").writeAndAwait("web");
-    Duration confirmed = leader.unconfirmedFor();
-    assertThat(confirmed).isLessThanOrEqualTo(Duration.ofNanos(System.nanoTime() - beforeWrite));
+    while (leader.unconfirmedFor().toNanos() > System.nanoTime() - beforeWrite) {
+      Thread.yield(); // the commit can overtake the note of the answer that has caused it
+    }
     assertThat(group.get("b").log.unconfirmedFor()).isGreaterThan(Duration.ofHours(1));
 
     group.stop("b");

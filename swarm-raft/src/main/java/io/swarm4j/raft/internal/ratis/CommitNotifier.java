@@ -2,11 +2,14 @@ package io.swarm4j.raft.internal.ratis;
 
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -51,7 +54,8 @@ public final class CommitNotifier implements AutoCloseable {
         @Override
         public LogAppender newLogAppender(
             RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
-          LogAppender appender = super.newLogAppender(division, leader, follower);
+          Confirmations confirmations = new Confirmations(leader);
+          LogAppender appender = super.newLogAppender(division, confirmations, follower);
           notifier.appenders.removeIf(old -> old.getFollowerId().equals(follower.getId()));
           notifier.appenders.add(appender);
           return appender;
@@ -77,9 +81,17 @@ public final class CommitNotifier implements AutoCloseable {
     }
   }
 
-  /** What the leader knows of each of its followers; empty unless this member leads. */
-  public List<FollowerInfo> followers() {
-    return appenders.stream().filter(LogAppender::isRunning).map(LogAppender::getFollower).toList();
+  /**
+   * For how many milliseconds each follower has not confirmed this member; empty unless it leads.
+   */
+  public Map<RaftPeerId, Long> unconfirmedMillis() {
+    Map<RaftPeerId, Long> millis = new HashMap<>();
+    for (LogAppender appender : appenders) {
+      if (appender.isRunning() && appender.getLeaderState() instanceof Confirmations follower) {
+        millis.put(appender.getFollowerId(), follower.unconfirmedMillis());
+      }
+    }
+    return millis;
   }
 
   private void look() {

@@ -20,7 +20,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.LifeCycle;
@@ -117,15 +116,12 @@ public record Division(RaftServer.Division ratis, RaftClientAsynchronousProtocol
   }
 
   /**
-   * How long ago this leader sent the latest entries or heartbeat that a majority has answered;
-   * during a change of members, a majority of the former ones too. What counts is the time of the
-   * request: an answer may have waited while this process was suspended.
+   * How long ago this leader sent the latest entries or heartbeat that a majority has answered in
+   * its term; during a change of members, a majority of the former ones too. What counts is the
+   * time of the request: an answer may have waited while this process was suspended.
    */
-  public Duration unconfirmedFor(List<FollowerInfo> followers) {
-    Map<RaftPeerId, Long> millis = new HashMap<>();
-    followers.forEach(
-        each ->
-            millis.put(each.getId(), each.getLastRespondedAppendEntriesSendTime().elapsedTimeMs()));
+  public Duration unconfirmedFor(Map<RaftPeerId, Long> millisOfFollowers) {
+    Map<RaftPeerId, Long> millis = new HashMap<>(millisOfFollowers);
     if (isLeader()) {
       millis.put(ratis.getId(), 0L);
     }

@@ -1,0 +1,50 @@
+package io.swarm4j.raft.internal.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.server.leader.LeaderState;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConfirmationsTest {
+  private static final long TERM = 5;
+
+  private final Confirmations follower =
+      new Confirmations(
+          (LeaderState)
+              Proxy.newProxyInstance(
+                  getClass().getClassLoader(),
+                  new Class<?>[] {LeaderState.class},
+                  (proxy, method, args) ->
+                      AppendEntriesRequestProto.newBuilder().setLeaderTerm(TERM).build()));
+
+  @ParameterizedTest
+  @CsvSource({
+    "SUCCESS,       5, 1, true",
+    "INCONSISTENCY, 5, 1, true",
+    "NOT_LEADER,    6, 1, false",
+    "NOT_LEADER,    5, 1, false",
+    "INCONSISTENCY, 6, 1, false",
+    "SUCCESS,       5, 2, false"
+  })
+  void onlyAnAnswerInItsOwnTermConfirmsALeader(
+      AppendResult result, long term, long call, boolean confirms) {
+    follower.newAppendEntriesRequestProto(null, List.of(), null, 1);
+
+    follower.onAppendEntriesReply(
+        null,
+        AppendEntriesReplyProto.newBuilder()
+            .setServerReply(RaftRpcReplyProto.newBuilder().setCallId(call))
+            .setResult(result)
+            .setTerm(term)
+            .build());
+
+    assertThat(follower.unconfirmedMillis() < Division.NEVER.toMillis()).isEqualTo(confirms);
+  }
+}
