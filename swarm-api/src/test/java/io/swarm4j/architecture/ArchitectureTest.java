@@ -27,6 +27,7 @@ class ArchitectureTest {
     return Stream.of(
         Rules.everyClassHasItsPlaceOnTheMap(),
         Rules.everyPackageIsNullMarked(),
+        Rules.everySuccessorPassesTheGate(),
 
         // arrows between and within modules
         Rules.coreNeedsTheJdkAndSlf4jOnly(),

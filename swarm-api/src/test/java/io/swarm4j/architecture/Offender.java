@@ -1,5 +1,11 @@
 package io.swarm4j.architecture;
 
+import io.swarm4j.dispatcher.Orphans;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.store.Transaction;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
@@ -152,6 +158,20 @@ final class Offender {
 
     Date date(Instant instant) {
       return new Date(instant.toEpochMilli());
+    }
+  }
+
+  static class GateCrasher {
+    Task releases(Task task) {
+      return task.withDesiredState(TaskState.RUNNING);
+    }
+
+    TaskStatus ends(TaskStatus status) {
+      return status.withState(TaskState.SHUTDOWN);
+    }
+
+    void forces(Transaction tx, NodeId node) {
+      Orphans.orphanAll(tx, node, "");
     }
   }
 

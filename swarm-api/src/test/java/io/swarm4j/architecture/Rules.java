@@ -9,8 +9,13 @@ import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import io.swarm4j.dispatcher.Orphans;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskBuilder;
+import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.codec.RecordCodec;
 import org.jspecify.annotations.NullMarked;
 
@@ -133,6 +138,41 @@ final class Rules {
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)
         .because("the schema of what is stored or sent must be whole");
+  }
+
+  /**
+   * A successor starts when the earlier tasks of its slot have ended in the state. So few classes
+   * may tell a task to run, and few may give it a state.
+   */
+  static ArchRule everySuccessorPassesTheGate() {
+    return CompositeArchRule.of(
+            onlyCall("TaskWrites|AssignmentRouter|Leases", Task.class, "withDesiredState"))
+        .and(onlyCall("NewTasks|SchedulingTurns|NetworkStateProjection", Task.class, "<init>"))
+        .and(onlyCall("GuestTasks|TaskBook", TaskBuilder.class, "build"))
+        .and(
+            onlyCall(
+                "Leases|Orphans|TaskWrites|NewTasks|TaskBook|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection",
+                TaskStatus.class,
+                "<init>|of|withState|advance"))
+        .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
+        .because(
+            "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/architecture.md");
+  }
+
+  /** The model, the store and agents make tasks and their status without deciding for a manager. */
+  private static ArchRule onlyCall(String callers, Class<?> owner, String methods) {
+    return classes()
+        .that()
+        .resideOutsideOfPackages(Modules.packages("model", "store", "agent", "sim"))
+        .and()
+        .haveNameNotMatching(".*\\.(" + callers + ")(\\$.*)?")
+        .should(
+            not(
+                DescribedPredicate.describe(
+                    "call " + owner.getSimpleName() + "." + methods,
+                    access ->
+                        access.getTargetOwner().isEquivalentTo(owner)
+                            && access.getName().matches(methods))));
   }
 
   /** No access from the class that the predicate matches. */

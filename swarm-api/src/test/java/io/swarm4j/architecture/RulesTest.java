@@ -38,6 +38,12 @@ class RulesTest {
   }
 
   @Test
+  void aWayAroundTheGateOfFencedSlotsIsFound() {
+    assertThat(violations(Rules.everySuccessorPassesTheGate(), Offender.GateCrasher.class))
+        .hasSize(3);
+  }
+
+  @Test
   void endingTheJvmIsFound() {
     assertThat(violations(Rules.theEngineIsAGuest(), Offender.Host.class)).hasSize(4);
   }
