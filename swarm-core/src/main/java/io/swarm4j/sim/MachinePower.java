@@ -89,7 +89,7 @@ final class MachinePower {
   private Loop newLoop(SimulatedMachine machine, String suffix) {
     Loop loop = cluster.time().newLoop(machine.name + suffix);
     cluster.time().skew(loop, machine.skew);
-    return cluster.membersIfAny() == null ? loop : new PausableLoop(loop, machine);
+    return new PausableLoop(loop, machine);
   }
 
   private CompletionStage<Void> takeOut(String asker, NodeId manager) {
@@ -122,10 +122,11 @@ final class MachinePower {
     machine.agent =
         new AgentAssembly(machine.id, machine.address, machine.runtime, UnaryOperator.identity())
             .agent(
-                loop,
+                cluster.options().parts().agentLoop(machine.name, loop),
                 watchdog,
                 cluster.time().newChance(),
-                new SimulatedManagers(cluster, machine, this::arriving),
+                new SimulatedManagers(
+                    cluster, machine, () -> loop.equals(machine.agentLoop), this::arriving),
                 NameResolver.NONE);
     cluster.balancers().restarted(machine.name);
     machine.agent.start();
@@ -206,6 +207,50 @@ final class MachinePower {
       stop(machine, false);
       consensus.crashed(machine.name, false);
     }
+  }
+
+  /** Freezes a machine's process, as a long garbage collection does. */
+  void pause(SimulatedMachine machine) {
+    machine.paused = true;
+    cluster.supervision().losesAgent(machine);
+    cluster.network().mute(machine.name);
+    cluster.network().deafen(machine.name);
+  }
+
+  void resume(SimulatedMachine machine) {
+    if (machine.paused) {
+      machine.paused = false;
+      cluster.network().reconnect(machine.name);
+      machine.backlog.forEach(Runnable::run);
+      machine.backlog.clear();
+    }
+  }
+
+  /**
+   * A process with a copy of a machine's disk takes its place, while the original is cut off and
+   * keeps its agent and its tasks.
+   *
+   * @return takes the power from the original
+   */
+  Runnable copy(SimulatedMachine machine) {
+    Loop agentLoop = machine.agentLoop;
+    Loop watchdog = machine.watchdog;
+    if (agentLoop == null || watchdog == null || machine.closing) {
+      return () -> {};
+    }
+    cluster.note("a copy of " + machine.name + " takes its place");
+    SimulatedRuntime runtime = machine.runtime;
+    machine.agentLoop = null;
+    machine.watchdog = null;
+    machine.runtime = cluster.newRuntime(machine);
+    stop(machine, false);
+    consensus.crashed(machine.name, false);
+    on(machine);
+    return () -> {
+      agentLoop.close();
+      watchdog.close();
+      runtime.powerOff();
+    };
   }
 
   void on(SimulatedMachine machine) {

@@ -3,7 +3,6 @@ package io.swarm4j.sim;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
-import io.swarm4j.model.TaskId;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.util.Collection;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class MachineRoom {
   private final VirtualTime time;
   private final SimulationOptions options;
-  private final BiConsumer<String, TaskId> starts;
+  private final BiConsumer<String, SimulatedContainer> starts;
   private final Map<String, SimulatedMachine> byName = new LinkedHashMap<>();
   private final Map<NodeId, SimulatedMachine> byId = new LinkedHashMap<>();
   private int addresses;
@@ -27,7 +26,8 @@ final class MachineRoom {
    *
    * @param starts hears of every task that starts on a machine
    */
-  MachineRoom(VirtualTime time, SimulationOptions options, BiConsumer<String, TaskId> starts) {
+  MachineRoom(
+      VirtualTime time, SimulationOptions options, BiConsumer<String, SimulatedContainer> starts) {
     this.time = time;
     this.options = options;
     this.starts = starts;

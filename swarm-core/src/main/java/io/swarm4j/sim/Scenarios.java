@@ -55,6 +55,7 @@ public final class Scenarios {
             roleChanges(),
             convergence(),
             ClusterStory.scenario(),
+            FencesStory.scenario(),
             TransactionsStory.scenario(),
             releases(),
             forwarded(anything()),

@@ -130,10 +130,10 @@ public final class SimulatedCluster implements AutoCloseable {
     return view.revision() == 0 ? options.cluster() : view.cluster().spec();
   }
 
-  private void starting(String machine, TaskId task) {
-    supervision.starting(machine, task);
+  private void starting(String machine, SimulatedContainer container) {
+    supervision.starting(machine, container);
     if (members != null) {
-      members.workers().starting(machine, task);
+      members.workers().starting(machine, container.task());
     }
   }
 
@@ -381,6 +381,7 @@ public final class SimulatedCluster implements AutoCloseable {
       throw new IllegalArgumentException(name + " is a manager");
     }
     note("node " + name + " is removed");
+    supervision.fencing().forced(name);
     submit(
             tx -> {
               if (tx.node(machine.id) != null) {
@@ -431,6 +432,7 @@ public final class SimulatedCluster implements AutoCloseable {
     if (members != null) {
       members.start(name);
     } else {
+      power.resume(machine(name));
       power.on(machine(name));
     }
   }

@@ -1,6 +1,9 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.agent.Container;
+import io.swarm4j.agent.Container.Exit;
+import io.swarm4j.agent.Container.ProbeResult;
+import io.swarm4j.agent.Container.Usage;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.ExecStreams;
 import io.swarm4j.agent.Interaction;
@@ -9,6 +12,7 @@ import io.swarm4j.agent.LogSink;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.agent.internal.TaskLease;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
@@ -35,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There may be very many of them, so that what is shared or not needed yet is not made.
  */
-final class SimulatedContainer implements Container {
+final class SimulatedContainer implements Container, TaskLease.Holder {
   private static final int KILLED = 137;
   private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
@@ -53,6 +57,7 @@ final class SimulatedContainer implements Container {
   private @Nullable Instant killAt;
   private Timer ownEnd = Timer.NONE;
   private Timer forcedEnd = Timer.NONE;
+  private @Nullable TaskLease lease;
   private boolean unhealthy;
   private final long memoryBytes;
   private double cores;
@@ -90,6 +95,16 @@ final class SimulatedContainer implements Container {
   @Override
   public TaskId task() {
     return context.task().id();
+  }
+
+  @Override
+  public void runUnder(TaskLease newLease) {
+    lease = newLease;
+  }
+
+  /** What its code would be told if it asked. */
+  boolean holdsLease() {
+    return lease != null && lease.isHeld();
   }
 
   /** Whether it runs, or ran and has ended. */
@@ -175,7 +190,7 @@ final class SimulatedContainer implements Container {
       return CompletableFuture.failedFuture(neverStarts);
     }
     startedAt = runtime.loop().now();
-    runtime.started(task());
+    runtime.started(this);
     if (behaviour.exitAfter() != null) {
       ownEnd = runtime.loop().schedule(behaviour.exitAfter(), () -> end(behaviour.exitCode(), ""));
     }

@@ -8,6 +8,7 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.UnavailableException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,16 +16,20 @@ import org.jspecify.annotations.Nullable;
  * A machine's way to the leader: it asks any manager in reach who leads, and talks to that one over
  * the simulated network.
  *
+ * @param connected false once another process has taken the place of this one
  * @param wire sees what arrives at the machine, right before its agent does
  */
 record SimulatedManagers(
-    SimulatedCluster cluster, SimulatedMachine machine, BiConsumer<SimulatedMachine, ToNode> wire)
+    SimulatedCluster cluster,
+    SimulatedMachine machine,
+    BooleanSupplier connected,
+    BiConsumer<SimulatedMachine, ToNode> wire)
     implements Managers {
 
   @Override
   public Link connect(Consumer<ToNode> receiver, Runnable closed) {
     SimulatedMachine leader = cluster.leaderFor(machine);
-    if (leader == null || leader.manager == null) {
+    if (leader == null || leader.manager == null || !connected.getAsBoolean()) {
       throw new UnavailableException("no manager in reach of " + machine.name + " leads");
     }
     Link link = new Connection(leader, leader.manager, receiver, closed);
@@ -56,7 +61,7 @@ record SimulatedManagers(
                   message ->
                       down.send(
                           () -> {
-                            if (!hungUp && machine.isUp() && machine.id.equals(node)) {
+                            if (!hungUp && connected.getAsBoolean() && machine.id.equals(node)) {
                               wire.accept(machine, message);
                               receiver.accept(message);
                             }
@@ -66,7 +71,9 @@ record SimulatedManagers(
     @Override
     public void send(ToManager original) {
       ToManager message = cluster.options().parts().message(machine.name, original);
-      up.send(() -> arrive(message));
+      if (connected.getAsBoolean()) {
+        up.send(() -> arrive(message));
+      }
     }
 
     private void arrive(ToManager message) {

@@ -164,10 +164,7 @@ final class SimulatedMembers {
     SimulatedMachine machine = named(name).machine;
     if (named(name).isUp() && !machine.paused) {
       cluster.note("member " + name + " is paused");
-      machine.paused = true;
-      cluster.supervision().losesAgent(machine);
-      cluster.network().mute(name);
-      cluster.network().deafen(name);
+      cluster.power().pause(machine);
     }
   }
 
@@ -175,11 +172,8 @@ final class SimulatedMembers {
     SimulatedMachine machine = named(name).machine;
     if (machine.paused) {
       cluster.note("member " + name + " is paused no more");
-      machine.paused = false;
       workers.resumed(name);
-      cluster.network().reconnect(name);
-      machine.backlog.forEach(Runnable::run);
-      machine.backlog.clear();
+      cluster.power().resume(machine);
     }
   }
 

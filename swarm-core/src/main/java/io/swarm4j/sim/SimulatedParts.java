@@ -10,6 +10,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import io.swarm4j.time.Loop;
 import java.time.Instant;
 import java.util.List;
 
@@ -55,6 +56,11 @@ public interface SimulatedParts {
    */
   default List<String> inconsistencies(List<? extends Reconciler> components, State atRest) {
     return List.of();
+  }
+
+  /** The loop, and with it the clocks, as the agent of a machine is to see it. */
+  default Loop agentLoop(String machine, Loop loop) {
+    return loop;
   }
 
   /** What the agent of a machine sends when it means to send {@code message}. */

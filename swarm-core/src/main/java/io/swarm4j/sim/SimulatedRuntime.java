@@ -44,7 +44,7 @@ public final class SimulatedRuntime implements Runtime {
           List.of());
   private Duration extraDelay = Duration.ZERO;
   private double failures;
-  private Consumer<TaskId> starts = task -> {};
+  private Consumer<SimulatedContainer> starts = task -> {};
   private boolean closed;
   private boolean poweredOff;
 
@@ -160,11 +160,11 @@ public final class SimulatedRuntime implements Runtime {
   }
 
   /** Has {@code listener} told of every start of a task. */
-  void onStart(Consumer<TaskId> listener) {
+  void onStart(Consumer<SimulatedContainer> listener) {
     starts = listener;
   }
 
-  void started(TaskId task) {
+  void started(SimulatedContainer task) {
     starts.accept(task);
   }
 

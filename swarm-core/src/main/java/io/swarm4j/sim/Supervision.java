@@ -32,8 +32,7 @@ final class Supervision {
   private final @Nullable Commit[] remembered = new Commit[REMEMBERED]; // by revision, as a ring
   private final Set<TaskId> started = new HashSet<>();
 
-  /** What agents that were killed had in hand, until they are told to watch over it again. */
-  private final Set<TaskId> unguarded = new HashSet<>();
+  private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
   private final WireRules wire;
   private final Claims claims;
@@ -155,7 +154,7 @@ final class Supervision {
     message.updates().stream()
         .map(assignment -> cluster.view().task(assignment.task().id()))
         .filter(task -> task != null && task.isDesiredAlive())
-        .forEach(task -> unguarded.remove(task.id()));
+        .forEach(task -> fencing.guarded(task.id()));
     if (enabled) {
       wire.arriving(machine, message);
     }
@@ -169,36 +168,19 @@ final class Supervision {
   }
 
   /** A runtime starts a task. */
-  void starting(String machine, TaskId task) {
+  void starting(String machine, SimulatedContainer container) {
+    TaskId task = container.task();
     cluster.note("task " + task + " starts on " + machine);
     if (enabled && !started.add(task)) {
       breach("a task is used once", "task " + task + " started again, on " + machine);
     }
-    Task known = enabled ? cluster.view().task(task) : null;
-    if (known != null && cluster.view().specOf(known).isFenced()) {
-      mustBeAlone(known);
+    if (enabled) {
+      fencing.starting(machine, container);
     }
   }
 
-  /**
-   * What really runs counts, and not what the managers know of it. A fence needs the agent of the
-   * task, so that what an agent leaves behind when it is killed has no owner.
-   */
-  private void mustBeAlone(Task fenced) {
-    if (unguarded.contains(fenced.id())) {
-      return;
-    }
-    for (Task other : cluster.view().tasksIn(fenced.serviceId(), fenced.slot())) {
-      for (String machine : cluster.machines()) {
-        if (!other.id().equals(fenced.id())
-            && !unguarded.contains(other.id())
-            && cluster.runtime(machine).isRunning(other.id())) {
-          breach(
-              "a fenced slot has one task that runs at most",
-              "task " + fenced.id() + " starts while " + other.id() + " runs on " + machine);
-        }
-      }
-    }
+  FencingInvariants fencing() {
+    return fencing;
   }
 
   /**
@@ -217,7 +199,7 @@ final class Supervision {
 
   /** The engine's process on a machine dies, and its tasks run on. */
   void losesAgent(SimulatedMachine machine) {
-    unguarded.addAll(machine.runtime.tasks());
+    fencing.unguarded(machine.runtime.tasks());
   }
 
   void breach(String invariant, String text) {

@@ -31,6 +31,7 @@ import io.swarm4j.store.Log;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,6 +86,41 @@ enum Defect {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler(Defect::overtaking));
+    }
+  },
+
+  /** The removal of a node ends its fenced tasks in the state, although it was not forced. */
+  TRUSTS_A_REMOVAL(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(
+          new Meddler(
+              (task, tx) ->
+                  task.holdsNode() && tx.node(task.nodeId()) == null ? orphaned(task) : task));
+    }
+  },
+
+  /** A fenced task has ended once a process with the identity of its node does not list it. */
+  TRUSTS_A_COPIED_DISK(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(new Meddler((task, tx) -> isMissed(task) ? orphaned(task) : task));
+    }
+  },
+
+  /** Leases are counted on the wall clock. */
+  COUNTS_LEASES_ON_THE_WALL_CLOCK(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+    @Override
+    Loop agentLoop(Loop loop) {
+      return FaultyClock.ofTheWall(loop);
+    }
+  },
+
+  /** A lease that has run out during a pause is still held afterwards, and is renewed. */
+  KEEPS_A_LEASE_THROUGH_A_PAUSE(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+    @Override
+    Loop agentLoop(Loop loop) {
+      return FaultyClock.blindToPauses(loop);
     }
   },
 
@@ -416,7 +452,11 @@ enum Defect {
 
   /** A mistake in what the swarm claims, which has to break the named rule. */
   Defect(String rule) {
-    this.scenario = Scenarios.convergence();
+    this(Scenarios.convergence(), rule);
+  }
+
+  Defect(Scenario scenario, String rule) {
+    this.scenario = scenario;
     this.firstSeed = 1;
     this.rule = rule;
   }
@@ -462,6 +502,10 @@ enum Defect {
     return message;
   }
 
+  Loop agentLoop(Loop loop) {
+    return loop;
+  }
+
   List<Reconciler> more() {
     return List.of();
   }
@@ -499,6 +543,11 @@ enum Defect {
       @Override
       public void bootstrap(Transaction tx, io.swarm4j.time.Ids ids) {
         sound.bootstrap(tx, ids);
+      }
+
+      @Override
+      public Loop agentLoop(String machine, Loop loop) {
+        return Defect.this.agentLoop(loop);
       }
 
       @Override
@@ -667,6 +716,16 @@ enum Defect {
     return waits && tx.tasksIn(task.serviceId(), task.slot()).stream().anyMatch(isLost(tx))
         ? task.withDesiredState(TaskState.RUNNING)
         : task;
+  }
+
+  private static Task orphaned(Task task) {
+    return task.withStatus(task.status().withState(TaskState.ORPHANED));
+  }
+
+  private static boolean isMissed(Task task) {
+    return task.holdsNode()
+        && task.status().reason() instanceof Reason.NodeLost lost
+        && lost.detail().endsWith("no longer runs it");
   }
 
   private static Predicate<Task> isLost(Transaction tx) {

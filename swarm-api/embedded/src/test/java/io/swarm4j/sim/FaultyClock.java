@@ -1,0 +1,61 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/** A loop whose monotonic clock is none. */
+record FaultyClock(Loop loop, LongSupplier nanos) implements Loop {
+  private static final Duration TICK = Duration.ofMillis(100);
+
+  /** It follows the steps of the wall clock. */
+  static Loop ofTheWall(Loop loop) {
+    return new FaultyClock(loop, () -> Duration.between(Instant.EPOCH, loop.now()).toNanos());
+  }
+
+  /** It misses the time for which its process is paused. */
+  static Loop blindToPauses(Loop loop) {
+    PausableLoop process = (PausableLoop) loop;
+    AtomicLong missed = new AtomicLong();
+    countPauses(process, missed);
+    return new FaultyClock(loop, () -> loop.nanoTime() - missed.get());
+  }
+
+  private static void countPauses(PausableLoop process, AtomicLong missed) {
+    missed.addAndGet(process.machine().paused ? TICK.toNanos() : 0);
+    process.loop().schedule(TICK, () -> countPauses(process, missed));
+  }
+
+  @Override
+  public long nanoTime() {
+    return nanos.getAsLong();
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    loop.execute(task);
+  }
+
+  @Override
+  public Timer schedule(Duration delay, Runnable task) {
+    return loop.schedule(delay, task);
+  }
+
+  @Override
+  public Instant now() {
+    return loop.now();
+  }
+
+  @Override
+  public boolean isCurrent() {
+    return loop.isCurrent();
+  }
+
+  @Override
+  public void close() {
+    loop.close();
+  }
+}

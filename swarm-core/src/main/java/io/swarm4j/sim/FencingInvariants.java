@@ -1,0 +1,79 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Holds fenced slots to one holder and rising tokens. What really runs counts, and not what the
+ * managers know of it: also on a machine that is no node any more, or whose disk was copied.
+ */
+final class FencingInvariants {
+  static final String ONE_HOLDER = "a fenced slot has one task that runs at most";
+  static final String RISING_TOKENS = "every start in a fenced slot has a higher token";
+
+  private final BiConsumer<String, String> breach;
+  private final Map<Slot, List<Holder>> holders = new HashMap<>();
+  private final Map<Slot, Long> tokens = new HashMap<>();
+  private final Set<TaskId> unguarded = new HashSet<>();
+
+  /** By the name of its service, so it outlasts a service that is removed and created again. */
+  private record Slot(String scope, String service, SlotKey key, int iteration) {}
+
+  private record Holder(String machine, SimulatedContainer container) {}
+
+  /** Tells {@code breach} the invariant that is broken, and how. */
+  FencingInvariants(BiConsumer<String, String> breach) {
+    this.breach = breach;
+  }
+
+  /** No agent can stop these tasks for now, so they are at work only while their lease says so. */
+  void unguarded(Collection<TaskId> tasks) {
+    unguarded.addAll(tasks);
+  }
+
+  void guarded(TaskId task) {
+    unguarded.remove(task);
+  }
+
+  /** An operator has used force against a machine, which waives the fence of its tasks. */
+  void forced(String machine) {
+    holders.values().forEach(all -> all.removeIf(holder -> holder.machine().equals(machine)));
+  }
+
+  void starting(String machine, SimulatedContainer container) {
+    Task task = container.context().task();
+    if (!container.context().service().isFenced() || !isAtWork(container)) {
+      return;
+    }
+    Slot slot =
+        new Slot(task.scope(), container.context().service().name(), task.slot(), task.iteration());
+    String start = "task " + task.id() + " starts on " + machine;
+    Long before = tokens.put(slot, task.generation());
+    if (before != null && before >= task.generation()) {
+      breach.accept(RISING_TOKENS, start + " with token " + task.generation() + " after " + before);
+    }
+    List<Holder> earlier = holders.computeIfAbsent(slot, key -> new ArrayList<>());
+    earlier.removeIf(holder -> !holder.container().isRunning());
+    for (Holder other : earlier) {
+      if (isAtWork(other.container())) {
+        breach.accept(
+            ONE_HOLDER,
+            start + " while " + other.container().task() + " runs on " + other.machine());
+      }
+    }
+    earlier.add(new Holder(machine, container));
+  }
+
+  private boolean isAtWork(SimulatedContainer running) {
+    return !unguarded.contains(running.task()) || running.holdsLease();
+  }
+}
