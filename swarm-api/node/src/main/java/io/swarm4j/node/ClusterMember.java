@@ -167,12 +167,12 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   /** Has a node that is about to start answer the other members. */
   void prepare(MemberNode fresh) {
+    identity = fresh.identity(); // before it answers
     fresh.shareWith(service, host.options().audit());
   }
 
   /** The node has become a member, or resumed as one. */
   void running(MemberNode member) {
-    identity = member.identity();
     if (phase == Phase.FORMED) {
       open(member);
     }

@@ -215,12 +215,14 @@ public final class Formation {
     if (peers.get(address) != peer) {
       return; // it was asked before the last step
     }
+    // Up to 0.3.0, a member that resumes answers before it knows its swarm.
+    boolean early = answer != null && answer.holdsState() && answer.swarm().isEmpty();
     if (answer != null && !answer.equals(peer.answer)) {
       pause = FIRST_PAUSE;
     }
     peer.asking = false;
-    peer.answer = answer;
-    peer.silence = reason(failed);
+    peer.answer = early ? null : answer;
+    peer.silence = early ? "it is starting" : reason(failed);
     peer.deadEnds++;
     decide();
   }
