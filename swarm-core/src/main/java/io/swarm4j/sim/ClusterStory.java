@@ -17,17 +17,25 @@ final class ClusterStory extends Story {
   private static final int FAULTS = 8;
   private static final int RELEASES = 3;
 
-  private ClusterStory(Plan plan, Chance chance) {
+  private final boolean withClusterId;
+
+  private ClusterStory(Plan plan, Chance chance, boolean withClusterId) {
     super(plan, chance);
+    this.withClusterId = withClusterId;
   }
 
   static Scenario scenario() {
+    return scenario(true);
+  }
+
+  /** The same, with or without the cluster's id in the configuration of later copies. */
+  static Scenario scenario(boolean withClusterId) {
     return new Scenario(
         "cluster",
         "members form a cluster from one list under kills, pauses, partitions, lost disks and"
             + " upgrades",
         ClusterStory::swarm,
-        (plan, chance) -> new ClusterStory(plan, chance).write());
+        (plan, chance) -> new ClusterStory(plan, chance, withClusterId).write());
   }
 
   static SimulationOptions.Builder swarm(SimulationOptions.Builder swarm) {
@@ -52,6 +60,16 @@ final class ClusterStory extends Story {
     for (int i = 0; i < FAULTS; i++) {
       at = at.plus(chance.between(Duration.ZERO, Duration.ofSeconds(12)));
       fault(Duration.ofSeconds(chance.withProbability(0.1) ? 30 : 8));
+    }
+    if (chance.withProbability(0.3)) {
+      Duration from = chance.between(MEETING, at);
+      plan.during(
+          from,
+          from.plusSeconds(15),
+          InjectedFault.of(
+              "switch the members' names to empty copies",
+              c -> c.members().switchNames(withClusterId),
+              c -> c.members().stopCopies()));
     }
   }
 

@@ -34,6 +34,9 @@ final class SimulatedMember implements Formation.Member {
   /** The release of the application that it starts with. */
   int release = 1;
 
+  /** The cluster id that it starts with; empty for none. */
+  String requiredSwarm = "";
+
   /** What outlives the process. */
   record Disk(Phase phase, @Nullable FormingSwarm swarm, @Nullable NodeId identity) {
     static final Disk EMPTY = new Disk(Phase.EMPTY, null, null);
@@ -81,7 +84,7 @@ final class SimulatedMember implements Formation.Member {
     cluster.note("member " + name() + " starts with release " + release + ", " + disk.phase());
     instance = cluster.chance().nextLong();
     loop = new PausableLoop(cluster.time().newLoop(name() + "-cluster"), machine);
-    formation = new Formation(loop, this);
+    formation = new Formation(loop, this, requiredSwarm);
     if (disk.phase() != Phase.EMPTY) {
       startManager();
     }
@@ -164,7 +167,7 @@ final class SimulatedMember implements Formation.Member {
 
   @Override
   public CompletionStage<List<String>> addresses() {
-    return CompletableFuture.completedFuture(all.list.entries());
+    return CompletableFuture.completedFuture(all.addressesFor(this));
   }
 
   @Override

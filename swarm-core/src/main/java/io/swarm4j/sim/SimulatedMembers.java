@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ final class SimulatedMembers {
   private final SimulatedConsensus consensus;
   private final Map<String, SimulatedMember> members = new LinkedHashMap<>();
   private final Map<String, Disk> lostDisks = new HashMap<>();
+  private final List<SimulatedMember> copies = new ArrayList<>();
   private final WorkerWatch workers;
   private @Nullable FormingSwarm formed;
   private int founded;
@@ -59,10 +61,17 @@ final class SimulatedMembers {
   }
 
   SimulatedMember at(String address) {
-    return members.values().stream()
+    return Stream.concat(members.values().stream(), copies.stream())
         .filter(each -> each.machine.address.equals(address))
         .findFirst()
         .orElseThrow();
+  }
+
+  /** Where the configured names lead for a member. */
+  List<String> addressesFor(SimulatedMember member) {
+    return copies.contains(member)
+        ? copies.stream().map(each -> each.machine.address).toList()
+        : list.entries();
   }
 
   WorkerWatch workers() {
@@ -85,6 +94,33 @@ final class SimulatedMembers {
       workers.disturbed(); // it may have been away for less than the time between two looks
     }
     named(name).start();
+  }
+
+  /**
+   * Starts as many empty copies as there are members, for which the names lead to themselves. Does
+   * nothing before the swarm is formed.
+   *
+   * @param withClusterId whether their configuration has the id of that swarm
+   */
+  void switchNames(boolean withClusterId) {
+    if (formed == null) {
+      return;
+    }
+    for (int i = copies.size(); i < list.size(); i++) {
+      String name = "copy" + (i + 1);
+      SimulatedMachine old = List.copyOf(members.values()).get(i).machine;
+      SimulatedMachine machine = // no engine ever runs on it
+          new SimulatedMachine(
+              name, NodeRole.MANAGER, "10.253.0." + (i + 1), old.hardware, old.runtime);
+      SimulatedMember copy = new SimulatedMember(cluster, this, machine);
+      copy.requiredSwarm = withClusterId ? formed.id : "";
+      copies.add(copy);
+    }
+    copies.forEach(SimulatedMember::start);
+  }
+
+  void stopCopies() {
+    copies.forEach(copy -> copy.kill(false));
   }
 
   /** Does nothing to a member that is entering, if the cluster could not do without its disk. */

@@ -3,6 +3,7 @@ package io.swarm4j.sim;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.formation.internal.MemberList;
@@ -110,6 +111,25 @@ class ClusterFormationTest {
       assertThat(members.named(member).troubles().toString())
           .contains("has no quorum", "recover " + cluster.machine(survivor).address);
     }
+  }
+
+  @Test
+  void emptyCopiesBehindSwitchedNamesWaitIfTheyKnowTheClusterId() {
+    form(3);
+    members.switchNames(true);
+    cluster.pass(ofMinutes(5));
+
+    assertThat(members.founded()).isOne();
+    assertThat(members.at("10.253.0.1").troubles().toString()).contains("configured cluster s1");
+  }
+
+  @Test
+  void withoutTheClusterIdTheyFoundASecondSwarm() {
+    form(3);
+    members.switchNames(false);
+
+    assertThatThrownBy(() -> cluster.pass(ofMinutes(1)))
+        .hasMessageContaining("there is never a second swarm");
   }
 
   @Test

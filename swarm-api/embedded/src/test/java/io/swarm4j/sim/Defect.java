@@ -132,6 +132,14 @@ enum Defect {
     }
   },
 
+  /** Empty members found a swarm although their cluster exists, where their names do not lead. */
+  FOUNDS_BEHIND_A_SWITCHED_NAME(ClusterStory.scenario(false)) {
+    @Override
+    String rule() {
+      return "never a second swarm";
+    }
+  },
+
   /** Tasks are stopped while balancers still send them connections. */
   STOPS_BEFORE_WITHDRAWAL {
     @Override

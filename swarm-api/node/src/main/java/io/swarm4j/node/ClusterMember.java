@@ -11,6 +11,8 @@ import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.model.ClusterId;
+import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
@@ -47,6 +49,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.security.KeyPair;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -74,6 +77,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final MemberList members;
   private final HostPort listen;
 
+  /** The only swarm that this member may be part of; null for any. */
+  private final @Nullable ClusterId required;
+
   /** The address that the builder was given for this member; null if none. */
   private final @Nullable String advertised;
 
@@ -98,7 +104,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       NodeSettings settings,
       NodeDirectory directory,
       MemberList members,
-      List<String> secrets) {
+      List<String> secrets,
+      @Nullable ClusterId required) {
+    this.required = required;
     this.node = node;
     this.settings = settings;
     this.directory = directory;
@@ -121,7 +129,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     work = resources.own(new BlockingWork(time, name + "-work", loop));
     client = resources.own(new MeetClient(secret, unsigned, connections));
     service = new MeetService(secret, time, this::reply);
-    formation = new Formation(loop, this);
+    formation = new Formation(loop, this, Objects.toString(required, ""));
     backend = new DeferredBackend(loop, new Waiting(time), this::absence);
     AuditTrail audit = new AuditTrail(time.now());
     host =
@@ -147,9 +155,23 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
       node.resume();
       return;
     }
-    identity = memory == null ? null : directory.credentials().identity();
+    identity = memory == null ? null : checked(directory.credentials().identity());
     listen();
     startFormation();
+  }
+
+  private NodeIdentity checked(NodeIdentity own) {
+    if (required != null && !required.equals(own.cluster())) {
+      throw new ConflictException(
+          "the data directory "
+              + settings.directory()
+              + " is of cluster "
+              + own.cluster()
+              + ", but the configured cluster id is "
+              + required
+              + ": correct the id, or give this member another directory");
+    }
+    return own;
   }
 
   /** A state of other members could be a second swarm, so the listed ones are asked first. */
@@ -167,7 +189,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
 
   /** Has a node that is about to start answer the other members. */
   void prepare(MemberNode fresh) {
-    identity = fresh.identity(); // before it answers
+    identity = checked(fresh.identity()); // before it answers
     fresh.shareWith(service, host.options().audit());
   }
 
@@ -361,7 +383,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     MemberNode member = node.member();
     if (member != null) {
       open(member);
-      LOG.info("this node is a member of the cluster {}", members);
+      LOG.info(
+          "this node is a member of the cluster {}, whose id is {}",
+          members,
+          member.identity().cluster());
     }
   }
 

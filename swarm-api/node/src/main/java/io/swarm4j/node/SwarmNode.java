@@ -8,6 +8,7 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Uninterruptibly;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
@@ -108,8 +109,9 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Forms a cluster with the listed members from now on. */
-  void form(MemberList members, List<String> secrets, boolean recovered) {
-    ClusterMember cluster = new ClusterMember(this, told, directory, members, secrets);
+  void form(
+      MemberList members, List<String> secrets, @Nullable ClusterId required, boolean recovered) {
+    ClusterMember cluster = new ClusterMember(this, told, directory, members, secrets, required);
     configured = cluster;
     cluster.start(recovered);
   }

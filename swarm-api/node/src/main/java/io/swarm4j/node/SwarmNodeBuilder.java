@@ -11,6 +11,7 @@ import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ClusterId;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault.Code;
@@ -58,6 +59,7 @@ public final class SwarmNodeBuilder {
   private List<String> managers = List.of();
   private @Nullable MemberList members;
   private List<String> secrets = List.of();
+  private @Nullable ClusterId clusterId;
   private @Nullable String advertise;
   private @Nullable String dataAddress;
   private JvmImages images = JvmImages.NONE;
@@ -123,6 +125,20 @@ public final class SwarmNodeBuilder {
     Check.of("SwarmNode").present(secret, "secret").orThrow();
     secrets =
         ClusterSecret.check(Stream.concat(Stream.of(secret), Stream.of(alsoAccepted)).toList());
+    return this;
+  }
+
+  /**
+   * The id of the cluster that the {@link #members(List) members} have formed, as their log and
+   * {@code docker info} show it. With it, a member never founds a swarm and takes part in no other:
+   * members that are all empty wait, also behind a DNS name that no longer leads to the cluster.
+   * Leave it out for the first start.
+   *
+   * @throws io.swarm4j.model.InvalidSpecException if it is no id
+   */
+  public SwarmNodeBuilder clusterId(String id) {
+    Check.of("SwarmNode").present(id, "clusterId").orThrow();
+    clusterId = ClusterId.parse(id);
     return this;
   }
 
@@ -371,6 +387,12 @@ public final class SwarmNodeBuilder {
             "members",
             "",
             "the members that have the secret")
+        .that(
+            members != null || clusterId == null,
+            Code.MISSING,
+            "members",
+            "",
+            "the members of the cluster that has the id")
         .orThrow();
     NodeSettings settings = settings();
     NodeDirectory opened = NodeDirectory.open(directory);
@@ -381,7 +403,7 @@ public final class SwarmNodeBuilder {
         opened.unlock(unlockKey);
       }
       if (members != null) {
-        node.form(members, secrets, recovered);
+        node.form(members, secrets, clusterId, recovered);
         return node;
       }
       new FormationFile(directory).delete();

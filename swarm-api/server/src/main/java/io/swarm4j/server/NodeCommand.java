@@ -89,6 +89,15 @@ public class NodeCommand implements Callable<Integer> {
   @Mixin private SecretOptions secrets = new SecretOptions();
 
   @Option(
+      names = "--cluster-id",
+      paramLabel = "ID",
+      converter = Readers.Cluster.class,
+      description =
+          "The id of the swarm that the --members have formed. With it, they never found a second"
+              + " one.")
+  private @Nullable Consumer<SwarmNodeBuilder> clusterId;
+
+  @Option(
       names = "--role",
       paramLabel = "ROLE",
       description = "manager or worker: refuses a token for the other role.",
@@ -281,6 +290,9 @@ public class NodeCommand implements Callable<Integer> {
       members.accept(builder);
     }
     secrets.applyTo(builder);
+    if (clusterId != null) {
+      clusterId.accept(builder);
+    }
     if (electionTimeout != null) {
       builder.electionTimeout(electionTimeout);
     }

@@ -64,6 +64,13 @@ final class Readers {
     }
   }
 
+  static final class Cluster implements ITypeConverter<Consumer<SwarmNodeBuilder>> {
+    @Override
+    public Consumer<SwarmNodeBuilder> convert(String text) {
+      return tried(text, builder -> builder.clusterId(text));
+    }
+  }
+
   private static Consumer<SwarmNodeBuilder> tried(String text, Consumer<SwarmNodeBuilder> setting) {
     checked(text, () -> setting.accept(SwarmNode.builder(Path.of(""))));
     return setting;

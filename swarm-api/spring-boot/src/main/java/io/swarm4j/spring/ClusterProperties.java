@@ -15,6 +15,7 @@ record ClusterProperties(
     @DefaultValue List<String> members,
     @Nullable String dnsName,
     @Nullable Integer expected,
+    @Nullable String id,
     @Nullable String secret,
     @DefaultValue List<String> acceptedSecrets,
     @Nullable String listen,

@@ -124,6 +124,9 @@ class SwarmClusterAutoConfiguration {
     }
     builder.secret(
         Objects.requireNonNull(cluster.secret()), cluster.acceptedSecrets().toArray(String[]::new));
+    if (cluster.id() != null && !cluster.id().isEmpty()) {
+      builder.clusterId(cluster.id());
+    }
     if (cluster.listen() != null) {
       builder.listen(cluster.listen());
     }

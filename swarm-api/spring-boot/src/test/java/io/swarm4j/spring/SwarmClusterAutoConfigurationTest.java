@@ -116,6 +116,7 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.dns-name=localhost|swarm4j.cluster.expected",
         "swarm4j.cluster.secret=too short|at least 16 characters",
         "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
+        "swarm4j.cluster.id=shop|ClusterId",
         "swarm4j.data-directory=|swarm4j.data-directory",
         "swarm4j.workers=2|swarm4j.workers"
       })

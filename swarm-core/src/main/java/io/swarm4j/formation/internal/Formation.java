@@ -28,9 +28,13 @@ import org.jspecify.annotations.Nullable;
  *       swarms in use would need twice as many disks as there are members.
  *   <li>An empty member always joins under a new identity ({@link Seats}), so that no identity
  *       forgets a vote or an entry that it has acknowledged.
+ *   <li>A member that is configured with the id of its swarm founds none, and joins no other. The
+ *       rules before hold only for the members that the addresses lead to: without the id, a name
+ *       that is switched to empty members gives a second swarm.
  * </ol>
  *
- * <p>A member of a swarm that has a leader sends nothing, except after another member has started.
+ * <p>A member of a swarm that has a leader sends nothing, except after another member has started,
+ * and now and then to the addresses of a name, to notice such a swarm.
  */
 public final class Formation {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -42,10 +46,14 @@ public final class Formation {
   /** How often each member must confirm a dead end: single answers may be from different times. */
   private static final int CONFIRMATIONS = 8;
 
+  /** How often a member that lacks nothing asks those behind a name. */
+  private static final Duration NAME_CHECK_INTERVAL = Duration.ofSeconds(30);
+
   private static final String NOT_ASKED = "no answer yet";
 
   private final Loop loop;
   private final Member member;
+  private final String swarm;
   private final SortedMap<String, Peer> peers = new TreeMap<>();
   private volatile Heard heard = new Heard(new TreeMap<>(), new TreeMap<>(), null);
   private List<String> warned = List.of();
@@ -114,14 +122,27 @@ public final class Formation {
     int deadEnds;
   }
 
-  /** Begins with {@link #start}, and ends with {@code loop}. */
-  public Formation(Loop loop, Member member) {
+  /**
+   * Begins with {@link #start}, and ends with {@code loop}.
+   *
+   * @param swarm the id of the only swarm that this member may be part of; empty for any
+   */
+  public Formation(Loop loop, Member member, String swarm) {
+    this.swarm = swarm;
     this.loop = loop;
     this.member = member;
   }
 
   public void start() {
     loop.execute(this::tick);
+    if (member.standing().members().dns()) {
+      loop.schedule(NAME_CHECK_INTERVAL, this::checkName);
+    }
+  }
+
+  private void checkName() {
+    curious = true;
+    loop.schedule(NAME_CHECK_INTERVAL, this::checkName);
   }
 
   /** Another member has asked this one; if it is new, all are asked again soon. Any thread. */
@@ -139,13 +160,13 @@ public final class Formation {
         });
   }
 
-  /** What this member waits for; empty if it is in a formed swarm that has a leader. Any thread. */
+  /** What this member waits for, or that it knows of a second swarm. Any thread. */
   public List<String> troubles() {
     Standing own = member.standing();
-    if (isSettled(own)) {
-      return List.of();
-    }
     Heard last = heard;
+    if (isSettled(own)) {
+      return survey(own, last).secondSwarm().stream().toList();
+    }
     List<String> found = new ArrayList<>(survey(own, last).obstacles());
     if (last.failure() != null) {
       found.add(last.failure());
@@ -235,6 +256,7 @@ public final class Formation {
     Standing own = member.standing();
     Survey survey = survey(own, heard);
     report(survey);
+    curious |= survey.secondSwarm().isPresent(); // to see when it is gone
     boolean deadEnd = own.phase() == Phase.FORMING && survey.isDeadEnd();
     if (!deadEnd) {
       peers.values().forEach(peer -> peer.deadEnds = 0);
@@ -333,14 +355,14 @@ public final class Formation {
     heard = new Heard(answers, silent, failure);
   }
 
-  private static Survey survey(Standing own, Heard heard) {
+  private Survey survey(Standing own, Heard heard) {
     SortedMap<String, Standing> answers = new TreeMap<>(heard.answers());
     answers.replaceAll((address, each) -> each.instance() == own.instance() ? own : each);
     SortedMap<String, String> silent = new TreeMap<>(heard.silent());
     if (answers.isEmpty() && silent.isEmpty()) {
       own.members().entries().forEach(entry -> silent.put(entry, NOT_ASKED));
     }
-    return new Survey(own, answers, silent);
+    return new Survey(own, answers, silent, swarm);
   }
 
   private static String reason(@Nullable Throwable failed) {

@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +19,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param answers by address, the member's own included
  * @param silent why each of the other addresses gave no answer
+ * @param required the id of the only swarm that this member may be part of; empty for any
  */
-record Survey(Standing own, SortedMap<String, Standing> answers, SortedMap<String, String> silent) {
+record Survey(
+    Standing own,
+    SortedMap<String, Standing> answers,
+    SortedMap<String, String> silent,
+    String required) {
 
   /** The address at which this member has answered itself; null if at none. */
   @Nullable String ownAddress() {
@@ -27,7 +34,8 @@ record Survey(Standing own, SortedMap<String, Standing> answers, SortedMap<Strin
 
   /** Whether all members are empty and agree on the list, and this one has the lowest address. */
   boolean shallFound() {
-    return isComplete()
+    return required.isEmpty()
+        && isComplete()
         && answers.values().stream()
             .allMatch(each -> each.phase() == Phase.EMPTY && hasOwnList(each))
         && answers.firstKey().equals(ownAddress());
@@ -43,7 +51,10 @@ record Survey(Standing own, SortedMap<String, Standing> answers, SortedMap<Strin
       return null;
     }
     Predicate<Standing> leads =
-        each -> each.activity() == Activity.LEADING && (!formed || isFormed(each.swarm()));
+        each ->
+            each.activity() == Activity.LEADING
+                && (!formed || isFormed(each.swarm()))
+                && (required.isEmpty() || required.equals(each.swarm()));
     long swarms = answers.values().stream().filter(leads).map(Standing::swarm).distinct().count();
     return swarms == 1 ? first(leads.and(Standing::holdsState).and(this::hasOwnList)) : null;
   }
@@ -107,6 +118,29 @@ record Survey(Standing own, SortedMap<String, Standing> answers, SortedMap<Strin
     return found;
   }
 
+  /** That a majority of the members at the configured addresses use another swarm than this one. */
+  Optional<String> secondSwarm() {
+    Map<String, List<String>> others = new TreeMap<>();
+    answers.forEach(
+        (address, each) -> {
+          if (each.phase() == Phase.FORMED && isForeign(each) && each.isLed()) {
+            others.computeIfAbsent(each.swarm(), any -> new ArrayList<>()).add(address);
+          }
+        });
+    return others.entrySet().stream()
+        .filter(other -> other.getValue().size() >= own.members().majority())
+        .map(
+            other ->
+                "there is a second swarm: this member is of "
+                    + own.swarm()
+                    + ", but "
+                    + other.getValue()
+                    + " run "
+                    + other.getKey()
+                    + ". Stop the members of one, and configure the cluster id of the other")
+        .findFirst();
+  }
+
   /** What this member waits for, and why. */
   List<String> obstacles() {
     List<String> found = new ArrayList<>(conflicts());
@@ -132,6 +166,17 @@ record Survey(Standing own, SortedMap<String, Standing> answers, SortedMap<Strin
           "this member is at none of the addresses "
               + answers.keySet()
               + ": add it to the members, or correct where it listens");
+    }
+    if (!required.isEmpty()
+        && isComplete()
+        && first(each -> each.swarm().equals(required)) == null) {
+      found.add(
+          "none of the members "
+              + answers.keySet()
+              + " is of the configured cluster "
+              + required
+              + ": let the addresses lead to one that is, or restore a backup; to found a new"
+              + " cluster, remove the cluster id from the configuration");
     }
     String lost = lostMajority();
     if (lost != null) {

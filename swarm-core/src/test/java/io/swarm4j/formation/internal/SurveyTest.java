@@ -21,6 +21,8 @@ import org.junit.jupiter.api.Test;
 class SurveyTest {
   private MemberList members = MemberList.of(List.of("c", "a", "b"));
 
+  private String required = "";
+
   private Standing empty(long instance) {
     return member(instance, EMPTY, "", STOPPED);
   }
@@ -42,7 +44,7 @@ class SurveyTest {
         own = heard[i].instance() == 1 ? heard[i] : own;
       }
     }
-    return new Survey(own, answers, silent);
+    return new Survey(own, answers, silent, required);
   }
 
   @Test
@@ -53,6 +55,31 @@ class SurveyTest {
     for (Phase phase : List.of(ENTERING, FORMING, FORMED)) {
       assertThat(survey(empty(1), empty(2), member(3, phase, "s", STOPPED)).shallFound()).isFalse();
     }
+  }
+
+  @Test
+  void aMemberThatKnowsItsClusterFoundsNoneAndJoinsNoOther() {
+    required = "s";
+    Survey allEmpty = survey(empty(1), empty(2), empty(3));
+    assertThat(allEmpty.shallFound()).isFalse();
+    assertThat(allEmpty.obstacles().toString()).contains("is of the configured cluster s");
+    for (Phase phase : List.of(FORMING, FORMED)) {
+      assertThat(survey(empty(1), member(2, phase, "t", LEADING), empty(3)).leaderToJoin())
+          .isNull();
+    }
+    assertThat(
+            survey(empty(1), member(2, FORMED, "t", LEADING), member(3, FORMED, "s", LEADING))
+                .leaderToJoin())
+        .isEqualTo("c");
+  }
+
+  @Test
+  void aSecondSwarmIsOneThatAMajorityRuns() {
+    Standing own = member(1, FORMED, "s", LEADING);
+    Standing other = member(2, FORMED, "t", LEADING);
+    assertThat(survey(own, other, empty(3)).secondSwarm()).isEmpty();
+    assertThat(survey(own, other, member(3, FORMED, "t", FOLLOWING)).secondSwarm().orElseThrow())
+        .contains("is of s", "[b, c] run t");
   }
 
   @Test
