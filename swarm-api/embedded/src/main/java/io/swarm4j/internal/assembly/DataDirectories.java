@@ -19,7 +19,7 @@ public final class DataDirectories {
   /** The log of a single manager, its keys, and the identity of a node. */
   private static final Pattern STATE =
       Pattern.compile(
-          "(segment-.*\\.log|snapshot-.*\\.snap)(\\.damaged)?|data-keys(\\.key)?|node\\.properties");
+          "(segment-.*\\.log|snapshot-.*\\.snap)(\\.damaged)?|data-keys(\\.key)?|clean-stop|node\\.properties");
 
   private static final Pattern RAFT_GROUP =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
