@@ -415,6 +415,15 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   @Override
+  public void releaseSurplus() {
+    ManagerPart part = manager();
+    if (part != null && Seats.surplus(part.view(), members, settings.time().now()) != null) {
+      var unused = // tried again if it fails
+          part.manager().control().submit(tx -> Seats.releaseSurplus(tx, members));
+    }
+  }
+
+  @Override
   public void warn(String conflict) {
     LOG.warn("{}", conflict);
   }

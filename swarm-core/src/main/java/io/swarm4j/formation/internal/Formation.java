@@ -101,6 +101,9 @@ public final class Formation {
     /** Stops its manager and empties its disk. */
     CompletionStage<?> discard(String why);
 
+    /** As the leader, does {@link Seats#releaseSurplus} if there is any. */
+    default void releaseSurplus() {}
+
     /** Tells the operator of a conflict between members; called once for each. */
     void warn(String conflict);
 
@@ -188,7 +191,11 @@ public final class Formation {
   }
 
   private void tick() {
-    if (!resolving && !acting && !resting && (curious || !isSettled(member.standing()))) {
+    Standing own = member.standing();
+    if (own.members().dns() && own.phase() == Phase.FORMED && own.activity() == Activity.LEADING) {
+      member.releaseSurplus();
+    }
+    if (!resolving && !acting && !resting && (curious || !isSettled(own))) {
       curious = false;
       resolving = true;
       member

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Such a member has forgotten its votes and its log, so it must not return under its old
  * identity. The old node is demoted first, which takes it out of the Raft group; then a new one
  * gets its labels and availability. The old one is deleted once its fenced tasks have ended.
+ *
+ * <p>Behind a DNS name there is one spare place, for the surge copy of a rolling deployment: it is
+ * ready only when it votes, and an old copy is stopped only when it is ready. The spare place is
+ * given up as soon as a member is down.
  */
 public final class Seats {
   /** The label of a node that loses its place: its address, and later the id of its successor. */
@@ -59,7 +63,9 @@ public final class Seats {
       throw new UnavailableException(
           "node " + former.get().hostname() + " at " + address + " still counts as reachable");
     }
-    if (former.isEmpty() && managers.size() >= members.size()) {
+    if (former.isEmpty()
+        && managers.size() >= members.size()
+        && !hasSpare(managers, members, hostname)) {
       former = Optional.of(lost(managers, members, hostname, tx.now()));
     }
     if (former.isPresent()) {
@@ -70,7 +76,7 @@ public final class Seats {
     }
     List<Node> vacant = tx.nodes().stream().filter(Seats::isVacant).toList();
     if (vacant.stream().anyMatch(node -> node.role() == NodeRole.MANAGER)) {
-      return null; // the group changes by one member at a time, and never exceeds the list
+      return null; // the group changes by one member at a time, and never exceeds its places
     }
     Optional<Node> predecessor =
         vacant.stream()
@@ -85,14 +91,48 @@ public final class Seats {
     return admitted;
   }
 
+  /**
+   * A single member has none: of two, the one that stays would have no majority. A namesake of a
+   * member waits for that member's place, and its labels.
+   */
+  private static boolean hasSpare(List<Node> managers, MemberList members, String hostname) {
+    return members.dns()
+        && members.size() > 1
+        && managers.size() == members.size()
+        && managers.stream()
+            .allMatch(node -> isReachable(node) && !node.hostname().equals(hostname));
+  }
+
+  /** A member that is down while the spare place is taken; null if there is none. */
+  public static @Nullable Node surplus(State state, MemberList members, Instant now) {
+    List<Node> managers = state.nodes().stream().filter(Seats::holdsPlace).toList();
+    return !members.dns() || managers.size() != members.size() + 1
+        ? null
+        : managers.stream()
+            .filter(node -> node.status().state() != NodeState.READY && isLost(node, now))
+            .min(Comparator.comparing(Node::id))
+            .orElse(null);
+  }
+
+  /** Takes the place of a {@link #surplus} member away; returns whether there was one. */
+  public static boolean releaseSurplus(Transaction tx, MemberList members) {
+    Node gone = surplus(tx, members, tx.now());
+    if (gone != null) {
+      tx.put(gone.withSpec(labelled(gone.spec(), BY + "surge").withRole(NodeRole.WORKER)));
+    }
+    return gone != null;
+  }
+
+  private static boolean isLost(Node node, Instant now) {
+    return !isReachable(node)
+        && ((node.status().state() == NodeState.DOWN && hasReported(node))
+            || node.status().since().plus(ARRIVAL).isBefore(now));
+  }
+
   /** The member that a newcomer at a new address replaces: its namesake, else the longest gone. */
   private static Node lost(List<Node> managers, MemberList members, String hostname, Instant now) {
     return managers.stream()
-        .filter(node -> !isReachable(node) && !isListed(members, address(node)))
-        .filter(
-            node ->
-                (node.status().state() == NodeState.DOWN && hasReported(node))
-                    || node.status().since().plus(ARRIVAL).isBefore(now))
+        .filter(node -> isLost(node, now) && !isListed(members, address(node)))
         .min(
             Comparator.comparing((Node node) -> !node.hostname().equals(hostname))
                 .thenComparing(node -> node.status().since())
