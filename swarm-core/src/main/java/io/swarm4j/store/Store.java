@@ -121,7 +121,9 @@ public final class Store implements AutoCloseable {
 
   /** Starts a transaction on the newest state, committed or not. Loop only. */
   public StoreTransaction begin() {
-    return new StoreTransaction(head, loop.now(), log.fullEntrySize(head));
+    return log instanceof ReplicatedLog
+        ? StoreTransaction.bounded(head, loop.now(), log.fullEntrySize(head))
+        : new StoreTransaction(head, loop.now(), log.fullEntrySize(head));
   }
 
   /**

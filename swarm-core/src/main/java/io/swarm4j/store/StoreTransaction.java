@@ -32,6 +32,7 @@ import io.swarm4j.model.VolumeId;
 import io.swarm4j.store.Tables.Name;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.store.history.Noted;
+import io.swarm4j.store.internal.EntrySize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class StoreTransaction implements Transaction {
-  /** Bytes of secrets and configs from which a transaction is full. */
+  /** Bytes of secrets and configs, or of a bounded entry, from which a transaction is full. */
   private static final int FULL_PAYLOAD = 3 << 19; // 1.5 MiB
 
   /** What a request may carry at most, lest its entry is longer than a log takes. */
@@ -66,6 +67,11 @@ public final class StoreTransaction implements Transaction {
   private final List<Long> requests = new ArrayList<>(0);
   private final List<Authored> authors = new ArrayList<>(0);
   private int payloadBytes;
+
+  /** Whether its entry has to fit {@link EntrySize}; only then are its bytes counted. */
+  private boolean bounded;
+
+  private long entryBytes;
   private Cluster cluster;
   private TaskTable tasks;
   private PersistentMap<ServiceId, Service> services;
@@ -90,6 +96,13 @@ public final class StoreTransaction implements Transaction {
    */
   public StoreTransaction(View base, Instant now, int fullSize) {
     this(base.tables(), base.revision() + 1, now, fullSize);
+  }
+
+  /** The same for an entry of a replicated log. */
+  static StoreTransaction bounded(View base, Instant now, int fullSize) {
+    StoreTransaction tx = new StoreTransaction(base, now, fullSize);
+    tx.bounded = true;
+    return tx;
   }
 
   private StoreTransaction(Tables base, long revision, Instant now, int fullSize) {
@@ -135,7 +148,7 @@ public final class StoreTransaction implements Transaction {
 
   @Override
   public boolean isFull() {
-    return journal.size() >= fullSize || payloadBytes >= FULL_PAYLOAD;
+    return journal.size() >= fullSize || Math.max(payloadBytes, entryBytes) >= FULL_PAYLOAD;
   }
 
   /** Every single change so far, in order; several of one object stand one by one. */
@@ -157,8 +170,23 @@ public final class StoreTransaction implements Transaction {
     Meta meta =
         before == null ? created(object) : updated(before.meta()).ownedBy(before.meta().owner());
     T stored = (T) object.withMeta(meta.ownedBy(object.meta().owner()));
+    if (bounded) {
+      Change change = new Change(before, stored);
+      long bytes = entryBytes + growth(change);
+      EntrySize.check(bytes, change);
+      entryBytes = bytes;
+    }
     write(stored, before);
     return stored;
+  }
+
+  /** An entry has each object once, however often it was written. */
+  private long growth(Change change) {
+    StoreObject before = change.before();
+    boolean counted = before != null && before.meta().version() == revision;
+    return change.after() == null
+        ? 0
+        : EntrySize.of(change.after()) - (counted ? EntrySize.of(before) : 0);
   }
 
   private void requireRoom(int bytes) {
@@ -512,7 +540,11 @@ public final class StoreTransaction implements Transaction {
     records = to.records();
     names = to.names();
     usage = to.usage();
-    journal.subList(savepoint.journalSize, journal.size()).clear();
+    List<Change> undone = journal.subList(savepoint.journalSize, journal.size());
+    if (bounded) {
+      undone.forEach(change -> entryBytes -= growth(change));
+    }
+    undone.clear();
     requests.subList(savepoint.requestCount, requests.size()).clear();
     authors.subList(savepoint.authorCount, authors.size()).clear();
     payloadBytes = savepoint.payloadBytes;

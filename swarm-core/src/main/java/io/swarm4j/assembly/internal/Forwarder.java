@@ -13,6 +13,7 @@ import io.swarm4j.store.LogEntry;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.MonotonicTime;
@@ -208,13 +209,15 @@ public final class Forwarder implements AutoCloseable {
       View view = manager.store().view();
       StoreTransaction tx = new StoreTransaction(view, manager.loop().now(), Integer.MAX_VALUE);
       T value;
+      List<Change> changes;
       try {
         value = request.apply(tx);
+        changes = tx.netChanges();
+        EntrySize.check(changes); // the leader could not even receive more
       } catch (RuntimeException | Error refused) {
         confirmRead(() -> fail(refused), this::run);
         return;
       }
-      List<Change> changes = tx.netChanges();
       if (changes.isEmpty()) {
         confirmRead(() -> result.complete(value), this::run);
       } else {

@@ -1,0 +1,55 @@
+package io.swarm4j.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.Swarm;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.ServiceSpec;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What does not fit an entry of the log is refused, at leader and follower, and harms no other. */
+@Tag("slow")
+@Timeout(240)
+class LargeRequestsTest {
+
+  private static Map<String, String> labels(int mebibytes) {
+    return Map.of("notes", "x".repeat(mebibytes << 20));
+  }
+
+  @Test
+  void aRequestThatIsTooLargeFailsAlone(@TempDir Path root) {
+    try (TestCluster cluster = new TestCluster(root, 3)) {
+      List<SwarmNode> members = cluster.startAll();
+      ServiceSpec huge = TestNodes.idle("huge", 0).withLabels(labels(9));
+      for (int i = 0; i < members.size(); i++) {
+        Swarm swarm = members.get(i).swarm();
+        var before = swarm.services().createAsync(TestNodes.idle("before" + i, 0));
+        assertThatThrownBy(() -> swarm.services().create(huge))
+            .isInstanceOf(InvalidSpecException.class)
+            .hasMessageContainingAll("request.size", "at most");
+        assertThatThrownBy(
+                () -> swarm.networks().create(NetworkSpec.overlay("n").withLabels(labels(9))))
+            .isInstanceOf(InvalidSpecException.class);
+        before.toCompletableFuture().join();
+      }
+
+      Swarm swarm = members.get(0).swarm();
+      IntStream.range(0, 3) // together they exceed an entry
+          .mapToObj(i -> TestNodes.idle("large" + i, 0).withLabels(labels(3)))
+          .map(spec -> swarm.services().createAsync(spec).toCompletableFuture())
+          .toList()
+          .forEach(CompletableFuture::join);
+      assertThat(swarm.services().list()).hasSize(6);
+    }
+  }
+}
