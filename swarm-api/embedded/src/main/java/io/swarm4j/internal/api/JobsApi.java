@@ -11,6 +11,7 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Payload;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.orchestrator.JobWrites;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Jobs} as transactions on the leader. */
 public record JobsApi(Host host) implements Jobs {
 
+  /** The service keeps the parameters of its last runs, and is written whole with each change. */
+  private static final int MAX_PARAMETER_BYTES = 1 << 20;
+
   @Override
   public JobRun run(String job, Map<String, String> parameters) {
     return host.join(runAsync(job, parameters));
@@ -37,6 +41,15 @@ public record JobsApi(Host host) implements Jobs {
   @Override
   public CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters) {
     return host.submit(tx -> start(tx, find(tx, job), parameters));
+  }
+
+  /** Bytes of the names and values of a run's parameters. */
+  static int size(Map<String, String> parameters) {
+    long bytes = 0;
+    for (Map.Entry<String, String> each : parameters.entrySet()) {
+      bytes += Payload.of(each.getKey()).size() + Payload.of(each.getValue()).size();
+    }
+    return (int) Math.min(bytes, Integer.MAX_VALUE / 2);
   }
 
   static void check(Service service, Map<String, String> parameters) {
@@ -48,6 +61,14 @@ public record JobsApi(Host host) implements Jobs {
 
   static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
     check(service, parameters);
+    int bytes = size(parameters);
+    Check.of("run")
+        .that(
+            bytes <= MAX_PARAMETER_BYTES,
+            "parameters",
+            bytes + " bytes",
+            "at most " + MAX_PARAMETER_BYTES + " bytes; pass the name of a place that has the data")
+        .orThrow();
     if (!JobWrites.mayStart(service)) {
       int allowed = service.spec().effectiveJob().concurrentRuns();
       throw new ConflictException(

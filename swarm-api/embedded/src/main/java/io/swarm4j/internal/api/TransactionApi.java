@@ -218,6 +218,7 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
         key(Premise.Type.SERVICE, job),
         String.class,
         "run",
+        JobsApi.size(given),
         (tx, ids, pins) -> JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given));
     Service started = service(job).orElseThrow();
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
@@ -270,9 +271,14 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
 
   /** Notes a step that gets the transaction of its scope. */
   private <S> Written write(Premise.Key key, Class<S> type, S content, Draft.Step step) {
+    return write(key, type, content, 0, step);
+  }
+
+  /** The same for one that carries further bytes. */
+  private <S> Written write(Premise.Key key, Class<S> type, S content, int more, Draft.Step step) {
     draft.write(
         key,
-        draft.content().add(type, content),
+        draft.content().add(type, content) + more,
         (tx, ids, pins) -> {
           requireLive(tx, scope, null);
           step.run(tx.in(scope), ids, pins);
