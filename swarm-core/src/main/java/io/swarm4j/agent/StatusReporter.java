@@ -6,6 +6,8 @@ import io.swarm4j.agent.protocol.ToManager.TaskReport;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.Redactor;
+import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.time.Loop;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * heard. For use on the agent's loop only.
  */
 final class StatusReporter {
+  /** Errors and results from which a report is full; the leader writes it in one entry. */
+  private static final int FULL_BYTES = 1 << 20;
+
   private final Loop loop;
   private final ManagerConnection connection;
   private final NodeMeter meter;
@@ -37,7 +42,7 @@ final class StatusReporter {
   }
 
   void add(TaskId task, TaskStatus status) {
-    unreported.put(task, status);
+    unreported.put(task, Redactor.cut(status));
   }
 
   /** The next report has this description; none if it is null. */
@@ -78,14 +83,16 @@ final class StatusReporter {
       return;
     }
     List<TaskReport> reports = new ArrayList<>(unreported.size());
-    unreported.forEach(
-        (id, status) -> {
-          reports.add(new TaskReport(id, status));
-          if (status.state().isTerminal()) {
-            unreportedUsage.addAll(meter.ofEnded(id));
-          }
-        });
-    unreported.clear();
+    long bytes = 0;
+    for (var rest = unreported.entrySet().iterator(); rest.hasNext() && bytes < FULL_BYTES; ) {
+      Map.Entry<TaskId, TaskStatus> next = rest.next();
+      reports.add(new TaskReport(next.getKey(), next.getValue()));
+      bytes += EntrySize.ofContent(next.getValue());
+      if (next.getValue().state().isTerminal()) {
+        unreportedUsage.addAll(meter.ofEnded(next.getKey()));
+      }
+      rest.remove();
+    }
     unheard =
         new ToManager.Report(
             connection.session(), ++sequence, reports, unreportedDescription, unreportedUsage);

@@ -9,6 +9,7 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.internal.TaskErrors;
 import java.util.HashSet;
@@ -53,7 +54,9 @@ final class StatusMerge {
         || task.state().isTerminal()) {
       return;
     }
-    TaskStatus merged = keepingHold(task, redacted(tx, task, reported));
+    TaskStatus merged =
+        keepingHold(
+            task, Redactor.cut(redacted(tx, task, reported))); // agents up to 0.3.0 cut nothing
     if (!merged.equals(task.status())) {
       tx.put(task.withStatus(merged));
     }

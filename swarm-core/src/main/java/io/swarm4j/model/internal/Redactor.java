@@ -27,9 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Redactor {
 
+  /** Characters of a task's error that are reported and stored. */
+  public static final int MAX_ERROR_LENGTH = 4096;
+
   private static final Pattern REPLACED = Pattern.compile("\\(hidden(: [^()]*)?\\)");
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{[^{}]*}}");
   private static final Pattern PROGRAM = Pattern.compile("[^\\s=:@]+");
+
+  private static final String CUT = " ... (cut)";
 
   private final List<Map.Entry<String, String>> values = new ArrayList<>();
   private final List<String> shown = new ArrayList<>();
@@ -115,9 +120,12 @@ public final class Redactor {
     return this;
   }
 
-  /** The same status without hidden values in its error and its reason. */
+  /**
+   * The same status without hidden values in its error and its reason. Of an error that is far
+   * longer than what is {@linkplain #MAX_ERROR_LENGTH stored}, only the beginning is read and kept.
+   */
   public TaskStatus redact(TaskStatus status) {
-    return withTexts(status, this::redact);
+    return withTexts(status, text -> redact(cut(text, 16 * MAX_ERROR_LENGTH)));
   }
 
   /** The same text with {@code (hidden: NAME)} for each value or part of one. */
@@ -145,6 +153,20 @@ public final class Redactor {
       }
     }
     return quotations.replace(harmless);
+  }
+
+  /** A status whose free texts have at most {@link #MAX_ERROR_LENGTH} characters. */
+  public static TaskStatus cut(TaskStatus status) {
+    TaskStatus cut = withTexts(status, text -> cut(text, MAX_ERROR_LENGTH));
+    return cut.equals(status) ? status : cut;
+  }
+
+  private static String cut(String text, int length) {
+    if (text.length() <= length) {
+      return text;
+    }
+    int end = length - CUT.length();
+    return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + CUT;
   }
 
   /** A status in which each free text is changed. */
