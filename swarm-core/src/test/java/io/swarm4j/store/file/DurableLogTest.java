@@ -266,6 +266,7 @@ class DurableLogTest {
       assertThatThrownBy(() -> copy.write(log, "after"))
           .hasMessageContaining("its files were deleted while they were in use");
     }
+    assertThat(copy.failure).hasMessageContaining(directory + " cannot be written");
   }
 
   @Test
@@ -384,6 +385,12 @@ class DurableLogTest {
     private volatile View state = View.EMPTY;
     private volatile long term;
     private volatile int replayed;
+    private volatile UnavailableException failure;
+
+    @Override
+    public void failed(UnavailableException why) {
+      failure = why;
+    }
 
     /** Commits one more service and waits for it. */
     void write(DurableLog log, String name) throws Exception {
