@@ -9,7 +9,6 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.store.Transaction;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,9 +27,10 @@ final class Holds {
    * The service with its present spec held.
    *
    * @param stable version of the spec that runs meanwhile; 0 for none
-   * @param lastChange when the service was changed before; see {@link ReleaseJobs#firstRuns}
+   * @param lastChange the revision at which the service was changed before; see {@link
+   *     ReleaseJobs#firstRuns}
    */
-  static Service begun(Transaction tx, Service service, long stable, Instant lastChange) {
+  static Service begun(Transaction tx, Service service, long stable, long lastChange) {
     Map<String, Integer> runs = ReleaseJobs.firstRuns(tx, service, lastChange);
     Hold hold =
         new Hold(Stage.JOBS, tx.now(), stable, service.specVersion(), runs, List.of(), false);
@@ -40,7 +40,7 @@ final class Holds {
   /** Another attempt after a failure; jobs that have completed do not run again. */
   static Service resumed(Transaction tx, Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
-    Map<String, Integer> runs = ReleaseJobs.firstRuns(tx, service, tx.now());
+    Map<String, Integer> runs = ReleaseJobs.firstRuns(tx, service, tx.revision());
     return underWay(
         tx, service.withHold(hold.in(Stage.JOBS, tx.now()).withJobs(runs, hold.completedJobs())));
   }

@@ -94,7 +94,7 @@ public final class OutdatedTasks {
   private static boolean lacks(Task task, PayloadReference reference, VersionedPayload latest) {
     ContainerStatus container = task.status().container();
     return container == null
-        ? task.holdsNode() && latest.meta().createdAt().isAfter(task.meta().createdAt())
+        ? task.holdsNode() && latest.meta().version() > task.generation()
         : container.payloads().stream()
             .anyMatch(old -> reference.follows(old) && old.version() < latest.which().version());
   }

@@ -10,7 +10,6 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,9 +38,9 @@ final class ReleaseJobs {
    * For each job of a release, its first run that counts: the next one. A job that runs whenever
    * its spec changes may have begun already, if it was changed just before the service.
    *
-   * @param lastChange such a run counts if it began after this
+   * @param lastChange such a run counts if it began after this revision
    */
-  static Map<String, Integer> firstRuns(State state, Service service, Instant lastChange) {
+  static Map<String, Integer> firstRuns(State state, Service service, long lastChange) {
     Map<String, Integer> first = new LinkedHashMap<>();
     for (String name : service.spec().effectiveUpdate().before()) {
       Service job = find(state, service, name);
@@ -50,11 +49,20 @@ final class ReleaseJobs {
           job != null
               && last != null
               && job.spec().effectiveJob().runsAtOnce()
-              && last.startedAt().isAfter(lastChange)
+              && beganAt(state, job, last) > lastChange
               && (last.isActive() || last.state() == JobRun.State.COMPLETED);
       first.put(name, nextRun(job) - (early ? 1 : 0));
     }
     return first;
+  }
+
+  /** The revision of a run's first task; 0 for a run that has ended and has no task left. */
+  private static long beganAt(State state, Service job, JobRun run) {
+    return state.tasksOf(job.id()).stream()
+        .filter(task -> task.iteration() == run.iteration())
+        .mapToLong(Task::generation)
+        .min()
+        .orElse(run.isActive() ? job.meta().version() : 0);
   }
 
   /** Whether none of the runs that count for a hold has begun, as far as that is known here. */

@@ -6,11 +6,8 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
-import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.State;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
 
 /** Tells whether the tasks of a release have shown that it can run. */
 final class RolloutProof {
@@ -25,16 +22,15 @@ final class RolloutProof {
   /** Whether a task of the present spec has run, and is not one of an earlier release. */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()
-        .filter(task -> hasRun(task) && !isPast(state, task, service.updateStatus()))
+        .filter(task -> hasRun(task) && !isPast(state, service, task))
         .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
   }
 
-  /** Whether a task had ended before the roll-out began, and has failed or got a successor. */
-  private static boolean isPast(State state, Task task, @Nullable UpdateStatus rollout) {
-    Instant begun = rollout == null ? null : rollout.startedAt();
-    return begun != null
+  /** Whether a task is of an earlier spec than the roll-out, and has failed or got a successor. */
+  private static boolean isPast(State state, Service service, Task task) {
+    return service.updateStatus() != null
         && task.state().isTerminal()
-        && task.meta().updatedAt().isBefore(begun)
+        && task.specVersion() < service.specVersion()
         && ((task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task))
             || state.tasksIn(task.serviceId(), task.slot()).stream()
                 .anyMatch(other -> other.generation() > task.generation()));

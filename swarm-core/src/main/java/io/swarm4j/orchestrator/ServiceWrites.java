@@ -19,7 +19,6 @@ import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.UpdateStatus.State;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Transaction;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +45,7 @@ public final class ServiceWrites {
     Service service = tx.put(Service.create(id, spec));
     return spec.effectiveUpdate().before().isEmpty()
         ? service
-        : tx.put(Holds.begun(tx, service, 0, Instant.MIN));
+        : tx.put(Holds.begun(tx, service, 0, -1));
   }
 
   /**
@@ -101,7 +100,7 @@ public final class ServiceWrites {
     ServiceSpec old = revised.specAt(stable);
     return (old == null ? policy.before().isEmpty() : OutdatedTasks.isOfSameRelease(old, spec))
         ? revised
-        : Holds.begun(tx, revised.withPreviousVersion(stable), stable, service.meta().updatedAt());
+        : Holds.begun(tx, revised.withPreviousVersion(stable), stable, service.meta().version());
   }
 
   /** Whether the present release is replacing tasks, and has shown that it can run. */

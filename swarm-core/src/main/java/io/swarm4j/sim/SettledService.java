@@ -201,7 +201,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       VersionedPayload latest = VersionedNames.payload(state.in(service.scope()), reference);
       if (latest != null
           && (reference.onChange() != ChangePolicy.NONE
-              || task.meta().createdAt().isAfter(latest.meta().createdAt()))
+              || task.generation() > latest.meta().version())
           && (container == null || !container.payloads().contains(latest.which()))) {
         report("has task " + task.id() + " without " + latest.which());
       }

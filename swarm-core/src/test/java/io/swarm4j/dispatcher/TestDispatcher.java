@@ -102,6 +102,7 @@ final class TestDispatcher {
         .nodeId(node)
         .desiredState(TaskState.RUNNING)
         .status(TaskStatus.of(state, time.now(), ""))
+        .generation(store.view().revision() + 1)
         .build();
   }
 

@@ -67,9 +67,6 @@ public final class TaskErrors {
   private static boolean wasGiven(VersionedPayload secret, Task task) {
     TaskStatus.ContainerStatus container = task.status().container();
     boolean inPlace = container != null && container.payloads().contains(secret.which());
-    return !secret
-        .meta()
-        .createdAt()
-        .isAfter(inPlace ? task.meta().updatedAt() : task.meta().createdAt());
+    return secret.meta().version() <= (inPlace ? task.meta().version() : task.generation());
   }
 }
