@@ -53,6 +53,7 @@ public final class ControlLoop implements AutoCloseable {
   private final Loop loop;
   private final Chance chance;
   private final Ids ids;
+  private final ClockSteps steps;
   private final List<Stage> stages = new ArrayList<>();
   private final ArrayDeque<Request<?>> requests = new ArrayDeque<>();
   private final ArrayDeque<Duty> duties = new ArrayDeque<>();
@@ -74,6 +75,7 @@ public final class ControlLoop implements AutoCloseable {
     this.loop = loop;
     this.chance = chance;
     this.ids = new Ids(chance);
+    this.steps = new ClockSteps(loop);
     reconcilers.forEach(reconciler -> stages.add(new Stage(reconciler)));
     store.onLeadership(new LeadershipHandler());
   }
@@ -150,6 +152,7 @@ public final class ControlLoop implements AutoCloseable {
       return; // the next commit plans a turn
     }
     again = false;
+    steps.check();
     StoreTransaction tx = store.begin();
     List<Outcome> taken = new ArrayList<>();
     try {
@@ -459,7 +462,7 @@ public final class ControlLoop implements AutoCloseable {
     }
   }
 
-  private final class LeaderControl implements Control {
+  private final class LeaderControl implements Control, ClockSteps.Known {
     private final long epoch;
 
     LeaderControl(long epoch) {
@@ -469,6 +472,11 @@ public final class ControlLoop implements AutoCloseable {
     @Override
     public Instant now() {
       return loop.now();
+    }
+
+    @Override
+    public ClockSteps steps() {
+      return steps;
     }
 
     @Override

@@ -53,14 +53,24 @@ final class Drains {
       tx.put(node.withDrain(drain));
     }
     Deadline deadline = drain == null ? null : new Deadline(id, drain.until());
-    if (deadline != null && deadline.at().isAfter(tx.now()) && planned.add(deadline)) {
+    if (drain != null && deadline != null && !isOver(control, drain) && planned.add(deadline)) {
       control.after(
-          Duration.between(tx.now(), deadline.at()),
+          remaining(control, drain),
           later -> {
             planned.remove(deadline);
             timedOut.accept(id);
           });
     }
+  }
+
+  /** Whether the tasks that a drain has not moved yet have to end. */
+  static boolean isOver(Control control, Drain drain) {
+    return remaining(control, drain).compareTo(Duration.ZERO) <= 0;
+  }
+
+  private static Duration remaining(Control control, Drain drain) {
+    return ClockSteps.remaining(
+        control, drain.since(), Duration.between(drain.since(), drain.until()));
   }
 
   private static @Nullable Drain present(Transaction tx, Node node) {

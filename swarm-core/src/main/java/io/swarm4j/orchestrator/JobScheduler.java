@@ -5,6 +5,7 @@ import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.JobSchedule.Concurrency;
 import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.store.Change;
@@ -25,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A due time that the swarm notices within one minute is on time; earlier ones were missed, as
  * they are while there is no leader, and the schedule says what becomes of them.
+ *
+ * <p>Timers run on the monotonic clock, and schedules on the wall clock, so the scheduler checks
+ * twice a minute whether that has stepped. After a step back a schedule continues from the present,
+ * and leaves out the due times whose runs it still knows.
  */
 public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);
@@ -32,9 +37,15 @@ public final class JobScheduler implements Reconciler {
   /** Most due times that are made up for, so that a schedule cannot run wild after a long pause. */
   private static final int MOST_MISSED = 100;
 
+  private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration MAX_DRIFT = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
   private final JobCalendar calendar;
   private final Map<ServiceId, Timer> alarms = new LinkedHashMap<>();
   private final Map<Deadline, Timer> deadlines = new LinkedHashMap<>();
+
+  private boolean checksClock;
 
   @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
   private Control control;
@@ -91,7 +102,7 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     Instant upTo = JobWrites.status(tx, present).scheduledUpTo();
-    if (upTo == null) {
+    if (upTo == null || (isAhead(tx, present) && knowsTheTime(tx))) {
       upTo = tx.now();
       present = fromNowOn(tx, present);
     }
@@ -99,7 +110,43 @@ public final class JobScheduler implements Reconciler {
     if (next != null) {
       ServiceId id = present.id();
       alarms.put(id, control.after(Duration.between(control.now(), next), later -> due(later, id)));
+      planClockCheck();
     }
+  }
+
+  private void planClockCheck() {
+    if (!checksClock && !alarms.isEmpty()) {
+      checksClock = true;
+      Instant expected = control.now().plus(CLOCK_CHECK_INTERVAL);
+      control.after(CLOCK_CHECK_INTERVAL, tx -> checkClock(tx, expected));
+    }
+  }
+
+  private void checkClock(Transaction tx, Instant expected) {
+    checksClock = false;
+    boolean stepped = Duration.between(expected, tx.now()).abs().compareTo(MAX_DRIFT) > 0;
+    for (ServiceId id : List.copyOf(alarms.keySet())) {
+      Service service = tx.service(id);
+      if (service != null && (stepped || isAhead(tx, service))) {
+        look(tx, service);
+      }
+    }
+    planClockCheck();
+  }
+
+  /** Whether a schedule has been where the clock is not yet, because that was wrong or is. */
+  private static boolean isAhead(Transaction tx, Service service) {
+    Instant upTo = JobWrites.status(tx, service).scheduledUpTo();
+    return upTo != null && upTo.isAfter(tx.now().plus(ON_TIME));
+  }
+
+  /** A new leader has the swarm's time once most managers have told theirs, or are down. */
+  private static boolean knowsTheTime(Transaction tx) {
+    List<Node> managers =
+        tx.nodes().stream().filter(node -> node.role() == Node.NodeRole.MANAGER).toList();
+    long unheard =
+        managers.stream().filter(node -> node.status().state() == Node.NodeState.UNKNOWN).count();
+    return managers.size() < 2 || unheard * 2 < managers.size();
   }
 
   /** Starts what had to wait for the end of another run. */
@@ -120,6 +167,10 @@ public final class JobScheduler implements Reconciler {
     if (service == null || service.isRemoved() || schedule == null) {
       return;
     }
+    if (!knowsTheTime(tx)) {
+      alarms.put(id, control.after(POLL_INTERVAL, later -> due(later, id)));
+      return;
+    }
     JobStatus status = JobWrites.status(tx, service);
     Instant upTo = Objects.requireNonNullElse(status.scheduledUpTo(), tx.now());
     List<Instant> dues = dues(schedule, upTo, tx.now());
@@ -129,7 +180,10 @@ public final class JobScheduler implements Reconciler {
       present = tx.put(service.withJob(status.withSchedule(last, status.waiting())));
       boolean onTime = !last.plus(ON_TIME).isBefore(tx.now());
       for (Instant due : wanted(schedule, dues, onTime)) {
-        present = run(tx, present, schedule, due, onTime && due.equals(last));
+        if (!status.waiting().contains(due)
+            && status.runs().stream().noneMatch(run -> due.equals(run.due()))) {
+          present = run(tx, present, schedule, due, onTime && due.equals(last));
+        }
       }
     }
     look(tx, present);
@@ -181,7 +235,7 @@ public final class JobScheduler implements Reconciler {
     for (JobRun run : JobWrites.status(tx, service).active()) {
       Deadline key = new Deadline(service.id(), run.iteration());
       if (policy.deadline() != null && !deadlines.containsKey(key)) {
-        Duration left = Duration.between(control.now(), run.startedAt().plus(policy.deadline()));
+        Duration left = ClockSteps.remaining(control, run.startedAt(), policy.deadline());
         deadlines.put(key, control.after(left, later -> timeOut(later, key)));
       }
     }
@@ -196,7 +250,8 @@ public final class JobScheduler implements Reconciler {
       return;
     }
     Duration deadline = service.spec().effectiveJob().deadline();
-    if (deadline != null && !run.startedAt().plus(deadline).isAfter(tx.now())) {
+    if (deadline != null
+        && ClockSteps.remaining(control, run.startedAt(), deadline).compareTo(Duration.ZERO) <= 0) {
       JobWrites.end(
           tx, service, run, JobRun.State.TIMED_OUT, "not done within its deadline of " + deadline);
     } else {
@@ -214,5 +269,6 @@ public final class JobScheduler implements Reconciler {
   public void end() {
     alarms.clear();
     deadlines.clear();
+    checksClock = false;
   }
 }

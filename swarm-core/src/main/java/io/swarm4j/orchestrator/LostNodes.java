@@ -127,7 +127,7 @@ final class LostNodes {
       return false;
     }
     if (policy instanceof DisconnectPolicy.ReplaceAfter later) {
-      Instant due = node.status().since().plus(later.after());
+      Instant due = ClockSteps.adjust(control, node.status().since()).plus(later.after());
       if (tx.now().isBefore(due)) {
         note(tx, task, node, "the task is replaced at " + due);
         lookAgain(new Due(id, due));

@@ -22,8 +22,7 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -53,8 +52,8 @@ final class Moves {
   /** Successors that have not taken over yet, or do not do their work yet. */
   private final Map<ServiceId, Set<TaskId>> underWay = new LinkedHashMap<>();
 
-  /** Tasks whose successors have failed, and when they get another one. */
-  private final Map<TaskId, Instant> retries = new HashMap<>();
+  /** Tasks whose successors have failed, and that wait for their time to get another one. */
+  private final Set<TaskId> retries = new HashSet<>();
 
   @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
   private Control control;
@@ -112,9 +111,9 @@ final class Moves {
   private void limitStay(Task successor) {
     Takeover takeover = successor.takeover();
     if (takeover != null && takeover.cause() != Cause.DRAIN) {
-      Instant until = successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT);
       control.after(
-          Duration.between(control.now(), until), later -> timedOut(later, successor.id()));
+          ClockSteps.remaining(control, successor.meta().createdAt(), Drain.USUAL_TIMEOUT),
+          later -> timedOut(later, successor.id()));
     }
   }
 
@@ -194,8 +193,8 @@ final class Moves {
 
   /** Whether a task has no successor, and need not wait for the time of another one. */
   boolean mayBegin(State state, Task task) {
-    Instant retry = retries.get(task.id());
-    return !Takeovers.hasSuccessor(state, task) && (retry == null || !retry.isAfter(control.now()));
+
+    return !Takeovers.hasSuccessor(state, task) && !retries.contains(task.id());
   }
 
   /** Whether a task has a successor, or gets one in its turn. */
@@ -204,8 +203,7 @@ final class Moves {
         || Takeovers.hasSuccessor(state, task);
   }
 
-  private static boolean mustGoNow(
-      Transaction tx, Service service, Task task, Departure departure) {
+  private boolean mustGoNow(Transaction tx, Service service, Task task, Departure departure) {
     if (!task.status().isReady()) {
       return departure.cause() != Cause.REBALANCE;
     }
@@ -217,7 +215,7 @@ final class Moves {
     Drain drain = node == null ? null : node.drain();
     return departure.cause() == Cause.DRAIN
         && (policy.onDrain() == OnDrain.AT_ONCE
-            || (drain != null && !tx.now().isBefore(drain.until())));
+            || (drain != null && Drains.isOver(control, drain)));
   }
 
   /** Follows successors and nodes, and begins with further moves where there is leave for them. */
@@ -287,7 +285,9 @@ final class Moves {
     Departure departure = new Departure(takeover.cause(), takeover.detail());
     Duration pause = RestartHistory.endedByItself(successor) ? RETRY : Duration.ZERO;
     for (Task task : Takeovers.predecessors(tx, successor)) {
-      retries.put(task.id(), tx.now().plus(pause));
+      if (!pause.isZero()) {
+        retries.add(task.id());
+      }
       control.after(pause, later -> tryAgain(later, task.id(), departure));
     }
   }

@@ -46,20 +46,22 @@ final class PendingStarts {
   /** A task at desired state READY that waits to be let go. */
   static final class Start {
     private final TaskId task;
-    private final Instant due;
+    private final Instant since;
+    private final Duration wait;
     private final Set<TaskId> predecessors;
     private final Reason delay;
     private boolean delayPassed;
 
-    private Start(TaskId task, Set<TaskId> predecessors, Instant due, Reason delay) {
+    private Start(TaskId task, Set<TaskId> predecessors, Instant since, Instant due, Reason delay) {
       this.task = task;
       this.predecessors = predecessors;
-      this.due = due;
+      this.since = since;
+      this.wait = Duration.between(since, due);
       this.delay = delay;
     }
 
-    Instant due() {
-      return due;
+    Instant due(Control control) {
+      return ClockSteps.adjust(control, since).plus(wait);
     }
 
     private boolean mayGo() {
@@ -210,7 +212,7 @@ final class PendingStarts {
    * @param delay why it waits until then
    */
   void arm(TaskId task, Set<TaskId> awaited, Instant due, Reason delay) {
-    Start start = new Start(task, awaited, due, delay);
+    Start start = new Start(task, awaited, control.now(), due, delay);
     starts.put(task, start);
     awaited.forEach(
         predecessor ->

@@ -121,7 +121,7 @@ final class Releases {
     boolean settled =
         jobsDone
             || !ReleaseLabels.isOfStack(service.spec())
-            || isDue(service, status(service).startedAt().plus(REST_OF_STACK));
+            || isDue(service, status(service).startedAt(), REST_OF_STACK);
     ReleaseJobs.Progress jobs = ReleaseJobs.advance(tx, service, hold, settled);
     Service present = service.withHold(jobs.hold());
     if (jobs.failed()) {
@@ -158,8 +158,7 @@ final class Releases {
       return;
     }
     Duration deadline = policy.progressDeadline();
-    if (deadline != null
-        && isDue(service, hold.in(Stage.CANARIES, tx.now()).since().plus(deadline))) {
+    if (deadline != null && isDue(service, hold.in(Stage.CANARIES, tx.now()).since(), deadline)) {
       fail(tx, service, "canaries that were not ready within " + ReleaseLabels.text(deadline));
     } else {
       enter(
@@ -187,7 +186,7 @@ final class Releases {
                 + " ready and ";
     boolean gated = !hold.promoted() && (policy.canaries() > 0 || policy.approval());
     Duration healthy = gated ? policy.promoteAfter() : Duration.ZERO;
-    if (healthy == null && !ready.isEmpty() && !isDue(service, hold.since().plus(LEAST_HEALTHY))) {
+    if (healthy == null && !ready.isEmpty() && !isDue(service, hold.since(), LEAST_HEALTHY)) {
       enter(tx, service, Stage.READY, State.UPDATING, "waits for its canaries to keep running");
       return;
     }
@@ -206,7 +205,7 @@ final class Releases {
       return;
     }
     boolean tooShort = !ready.isEmpty() && healthy.compareTo(LEAST_HEALTHY) < 0;
-    if (isDue(service, hold.since().plus(tooShort ? LEAST_HEALTHY : healthy))
+    if (isDue(service, hold.since(), tooShort ? LEAST_HEALTHY : healthy)
         && ready.stream().allMatch(task -> Canaries.isConfirmed(tx, task))) {
       UpdateStatus status =
           new UpdateStatus(State.UPDATING, status(service).startedAt(), null, "release promoted");
@@ -224,13 +223,14 @@ final class Releases {
     }
   }
 
-  /** Whether a time has come; if not, the service is looked at again then. */
-  private boolean isDue(Service service, Instant time) {
-    if (!time.isAfter(control.now())) {
+  /** Whether a wait is over; if not, the service is looked at again then. */
+  private boolean isDue(Service service, Instant since, Duration wait) {
+    Duration left = ClockSteps.remaining(control, since, wait);
+    if (left.compareTo(Duration.ZERO) <= 0) {
       return true;
     }
     ServiceId id = service.id();
-    alarms.put(id, control.after(Duration.between(control.now(), time), later -> dirty.add(id)));
+    alarms.put(id, control.after(left, later -> dirty.add(id)));
     return false;
   }
 

@@ -90,7 +90,8 @@ public final class RestartSupervisor implements Reconciler {
           .forEach(task -> awaited.add(task.id()));
       FenceGate.ofRemovedNamesakes(tx, service.id(), slot).forEach(task -> awaited.add(task.id()));
       Task last = tasks.size() == 1 ? null : tasks.get(tasks.size() - 2);
-      Instant due = newest.meta().createdAt().plus(delay(tx, policy, history, last));
+      Duration delay = delay(tx, policy, history, last);
+      Instant due = tx.now().plus(ClockSteps.remaining(control, newest.meta().createdAt(), delay));
       starts.recall(tx, newest, awaited, due);
     }
   }
@@ -211,8 +212,8 @@ public final class RestartSupervisor implements Reconciler {
       history.restarted(policy, old, now);
     }
     Instant due = TaskEnds.isWithItsNode(old) ? now : now.plus(delay(tx, policy, history, old));
-    if (earlier != null && earlier.due().isAfter(due)) {
-      due = earlier.due();
+    if (earlier != null && earlier.due(control).isAfter(due)) {
+      due = earlier.due(control);
     }
     Set<TaskId> awaited = starts.awaited(tx, old, earlier);
     if (awaited.isEmpty() && !due.isAfter(now)) {

@@ -446,7 +446,7 @@ final class Rollout {
   }
 
   private void ended(Transaction tx, Replacement replacement, Task task) {
-    if (isMonitored(tx, replacement)
+    if (isMonitored(replacement)
         && failures.merge(replacement.slot, 1, Integer::sum) == 1
         && !stopped
         && watchesFailures()
@@ -478,9 +478,9 @@ final class Rollout {
     }
   }
 
-  private boolean isMonitored(Transaction tx, Replacement replacement) {
+  private boolean isMonitored(Replacement replacement) {
     return replacement.runningSince == null
-        || Duration.between(replacement.runningSince, tx.now()).compareTo(monitor()) <= 0;
+        || !ClockSteps.remaining(control, replacement.runningSince, monitor()).isNegative();
   }
 
   private boolean failedTooOften() {
@@ -497,7 +497,7 @@ final class Rollout {
    */
   private void moved(Transaction tx, Replacement replacement, Task task) {
     byNewTask.remove(task.id());
-    if (!isMonitored(tx, replacement)) {
+    if (!isMonitored(replacement)) {
       return;
     }
     Service present = tx.service(service);
@@ -543,7 +543,7 @@ final class Rollout {
     if (stopped || finishing || !deadline.equals(policy.progressDeadline())) {
       return;
     }
-    Duration idle = Duration.between(lastProgress, tx.now());
+    Duration idle = Duration.between(ClockSteps.adjust(control, lastProgress), tx.now());
     if (idle.compareTo(deadline) >= 0) {
       fail(tx, "no progress for " + deadline);
     } else {

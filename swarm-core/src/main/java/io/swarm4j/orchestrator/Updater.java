@@ -244,7 +244,7 @@ public final class Updater implements Reconciler {
     Instant since = status == null ? tx.now() : lastStep(tx, waiting, status.startedAt());
     Wait wait = new Wait(id, waiting.specVersion(), since.plus(deadline));
     if (limited.add(wait)) {
-      Duration left = Duration.between(tx.now(), wait.until());
+      Duration left = ClockSteps.remaining(control, since, deadline);
       control.after(
           left.isNegative() ? Duration.ZERO : left,
           later -> {

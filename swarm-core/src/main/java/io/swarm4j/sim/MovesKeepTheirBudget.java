@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.model.Drain;
+import io.swarm4j.model.Id;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
@@ -18,7 +19,9 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -30,6 +33,9 @@ final class MovesKeepTheirBudget implements Invariant {
   /** A deadline may have been set by a clock that was this much ahead. */
   private static final Duration CLOCKS_DIFFER = Duration.ofSeconds(10);
 
+  /** When drains and moves are due by the times of commits, which are right in a simulation. */
+  private final Map<Id, Instant> deadlines = new HashMap<>();
+
   @Override
   public String name() {
     return "moves keep their budget";
@@ -38,6 +44,7 @@ final class MovesKeepTheirBudget implements Invariant {
   @Override
   public void check(Commit commit, Consumer<String> breach) {
     for (Change change : commit.changes()) {
+      noteDeadline(commit, change);
       if (change.before() instanceof Task before
           && change.after() instanceof Task after
           && before.isDesiredAlive()
@@ -56,6 +63,21 @@ final class MovesKeepTheirBudget implements Invariant {
     }
   }
 
+  private void noteDeadline(Commit commit, Change change) {
+    if (change.after() instanceof Node node && node.drain() != null) {
+      Drain drain = node.drain();
+      if (!(change.before() instanceof Node before
+          && before.drain() != null
+          && before.drain().until().equals(drain.until()))) {
+        deadlines.put(node.id(), commit.at().plus(Duration.between(drain.since(), drain.until())));
+      }
+    } else if (change.after() instanceof Task task && task.takeover() != null) {
+      deadlines.putIfAbsent(task.id(), commit.at().plus(Drain.USUAL_TIMEOUT));
+    } else {
+      deadlines.remove(change.id());
+    }
+  }
+
   private static boolean moves(Takeover takeover, Task from, Task successor) {
     return takeover.isMove()
         && successor.isDesiredAlive()
@@ -63,7 +85,7 @@ final class MovesKeepTheirBudget implements Invariant {
         && successor.generation() > from.generation();
   }
 
-  private static void checkMove(
+  private void checkMove(
       Commit commit, Task from, Task successor, Takeover takeover, Consumer<String> breach) {
     State state = commit.after();
     Service service = state.service(from.serviceId());
@@ -94,12 +116,17 @@ final class MovesKeepTheirBudget implements Invariant {
   }
 
   /** Whether it had to go in any case. */
-  private static boolean isOverdue(Commit commit, Node node, Task successor, Takeover takeover) {
+  private boolean isOverdue(Commit commit, Node node, Task successor, Takeover takeover) {
     Drain drain = node.drain();
-    Instant now = commit.at().plus(CLOCKS_DIFFER);
-    return (drain != null && !now.isBefore(drain.until()))
+    return (drain != null && isDue(commit, node.id(), drain.until()))
         || (takeover.cause() == Cause.PLACEMENT
-            && !now.isBefore(successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT)));
+            && isDue(
+                commit, successor.id(), successor.meta().createdAt().plus(Drain.USUAL_TIMEOUT)));
+  }
+
+  private boolean isDue(Commit commit, Id id, Instant stamped) {
+    Instant now = commit.at().plus(CLOCKS_DIFFER);
+    return !now.isBefore(stamped) || !now.isBefore(deadlines.getOrDefault(id, stamped));
   }
 
   private static int wanted(Service service) {

@@ -86,8 +86,18 @@ final class Supervision {
       remembered[(int) (newest % REMEMBERED)] = commit;
       commit.changes().forEach(change -> cluster.note(line(commit, change)));
       if (enabled) {
+        // Invariants measure durations, so they get the true time, whatever the leader's clock
+        // says.
+        Commit timed =
+            new Commit(
+                commit.revision(),
+                cluster.time().now(),
+                commit.requests(),
+                commit.changes(),
+                commit.before(),
+                commit.after());
         for (Invariant invariant : invariants) {
-          invariant.check(commit, text -> breach(invariant.name(), text));
+          invariant.check(timed, text -> breach(invariant.name(), text));
         }
         claims.check(commit);
         SimulatedMembers members = cluster.membersIfAny();

@@ -3,6 +3,7 @@ package io.swarm4j.time.internal;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * A reading of one process's monotonic clock, for deadlines and for measuring durations. It is
@@ -43,6 +44,16 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
 
   public boolean isAfter(MonotonicTime other) {
     return compareTo(other) > 0;
+  }
+
+  /** What a wall clock that shows {@code time} at this reading showed at the reading zero. */
+  public Instant originOf(Instant time) {
+    return time.minusNanos(nanos);
+  }
+
+  /** What a wall clock with that {@linkplain #originOf origin} shows at this reading. */
+  public Instant since(Instant origin) {
+    return origin.plusNanos(nanos);
   }
 
   /** The later of the two. */
