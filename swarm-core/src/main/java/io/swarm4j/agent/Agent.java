@@ -224,7 +224,7 @@ public final class Agent implements AutoCloseable {
       List<TaskId> live =
           runs.values().stream().filter(run -> !run.isOver()).map(TaskRun::id).toList();
       return new ToManager.Register(
-          node, described, address, new ToManager.Inventory(live), meter.remembered());
+          node, described, address, new ToManager.Inventory(live), meter.remembered(), loop.now());
     }
 
     @Override

@@ -351,7 +351,8 @@ final class ManagerConnection {
     if (unansweredBeats == 1) {
       asked = MonotonicTime.now(loop);
     }
-    open.send(new ToManager.Heartbeat(session, stamp(MonotonicTime.now(loop)), closing));
+    open.send(
+        new ToManager.Heartbeat(session, stamp(MonotonicTime.now(loop)), closing, loop.now()));
     planBeat(timing.heartbeatRetry());
     listener.heartbeatSent();
   }

@@ -51,6 +51,7 @@ public final class Dispatcher implements Reconciler {
   private final UsageLedger ledger = new UsageLedger();
   private final NodeLiveness liveness;
   private final Leases leases;
+  private final ClockVotes clocks;
   private final AssignmentRouter router;
   private @Nullable UsageHandover handover;
   private @Nullable ControlLoop controlLoop;
@@ -62,6 +63,7 @@ public final class Dispatcher implements Reconciler {
     this.store = store;
     this.loop = loop;
     this.connections = new TaskConnections(store, loop, streams);
+    this.clocks = new ClockVotes(store, loop);
     this.liveness = new NodeLiveness(store, loop, sessions);
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
     this.router =
@@ -168,6 +170,7 @@ public final class Dispatcher implements Reconciler {
     } else if (session == null || !sessions.isOpen(session)) {
       peer.out.accept(new ToNode.Refused("session invalid"));
     } else if (message instanceof ToManager.Heartbeat beat) {
+      clocks.add(session.node, beat.clock());
       liveness.answer(session, beat);
     } else if (message instanceof ToManager.Report report) {
       session.lastHeard = MonotonicTime.now(loop);
@@ -193,6 +196,7 @@ public final class Dispatcher implements Reconciler {
     Session session =
         new Session(++lastSession, register.node(), peer.out, MonotonicTime.now(loop));
     peer.session = session;
+    clocks.add(register.node(), register.clock());
     sessions.beginRegistration(session);
     writes
         .submit(tx -> markReady(tx, register))
@@ -352,6 +356,7 @@ public final class Dispatcher implements Reconciler {
         new ToNode.Refused("this manager no longer leads the swarm"));
     liveness.end();
     leases.end();
+    clocks.end();
     router.end();
   }
 }

@@ -6,6 +6,7 @@ import io.swarm4j.store.Log;
 import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ public final class Manager {
    */
   public Manager(
       Loop loop, Chance chance, Log log, EndpointGate gate, List<? extends Reconciler> components) {
-    this.loop = loop;
+    this.loop = SwarmClock.unwrap(loop);
     this.store = new Store(loop, log);
     this.store.onLeadership(new Leadership());
     this.dispatcher = new Dispatcher(store, loop, gate);

@@ -86,7 +86,8 @@ final class NodeLiveness {
             failover(),
             unconfirmed(),
             beat.sent(),
-            spread()));
+            spread(),
+            loop.now()));
     if (beat.closing() && !session.closing) {
       session.closing = true;
       write(tx -> markClosing(tx, session));

@@ -15,6 +15,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +49,7 @@ final class MachinePower {
     ManagerAssembly assembly =
         new ManagerAssembly(
             cluster.time(),
-            loop,
+            new SwarmClock(loop),
             cluster.time().newChance(),
             parts.log(machine.name, consensus.start(machine.name, loop)),
             parts.gate(machine.name, cluster.balancers().gate()),
@@ -133,6 +134,9 @@ final class MachinePower {
   }
 
   private void arriving(SimulatedMachine machine, ToNode message) {
+    if (machine.assembly != null) {
+      machine.assembly.overhear(message);
+    }
     if (message instanceof ToNode.Assignments assignments) {
       cluster.supervision().arriving(machine, assignments);
     } else if (message instanceof ToNode.Registered && !machine.registered) {

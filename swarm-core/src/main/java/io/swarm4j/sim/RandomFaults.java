@@ -35,10 +35,15 @@ public final class RandomFaults {
       case 9, 10 -> InjectedFault.network(conditions(chance));
       case 11 -> sluggishDisk(machine, Duration.ofMillis(chance.nextInt(6_000)));
       case 12 -> InjectedFault.fullDisk(machine);
-      case 13 -> InjectedFault.clockSkew(machine, Duration.ofSeconds(chance.nextInt(20) - 10L));
+      case 13 -> InjectedFault.clockSkew(machine, clockStep(chance.nextInt(20) - 10L));
       case 14 -> InjectedFault.slowRuntime(machine, Duration.ofSeconds(chance.nextInt(90)));
       default -> InjectedFault.failingRuntime(machine, 0.5);
     };
+  }
+
+  /** From seconds to an hour, forward or back. */
+  private static Duration clockStep(long size) {
+    return Duration.ofSeconds(4 * size * size * size);
   }
 
   /** A disk that is slow, too slow to lead with, or hangs. */

@@ -58,6 +58,7 @@ public final class Scenarios {
             FencesStory.scenario(),
             TransactionsStory.scenario(),
             releases(),
+            ClockStory.during(workloads()),
             forwarded(anything()),
             forwarded(operations()));
     return Stream.concat(stories.map(HistoryStory::after), Stream.of(HistoryStory.scenario()))

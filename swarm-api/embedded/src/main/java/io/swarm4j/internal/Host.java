@@ -22,6 +22,7 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -262,7 +263,7 @@ public final class Host implements AutoCloseable {
    */
   public Convergences present(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
-    return new Convergences(view, ports, placement, options.time().now(), steady);
+    return new Convergences(view, ports, placement, now(), steady);
   }
 
   /**
@@ -305,6 +306,11 @@ public final class Host implements AutoCloseable {
   /** Waits for what was asked of the swarm, for a bounded time. */
   public <T> T join(CompletionStage<T> stage) {
     return waiting.join(stage);
+  }
+
+  /** The time to compare the state's stamps with. */
+  public Instant now() {
+    return state.swarmTime().orElseGet(options.time()::now);
   }
 
   /** New ids; only inside a request. */

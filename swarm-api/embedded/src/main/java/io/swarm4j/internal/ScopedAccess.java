@@ -23,9 +23,11 @@ import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -82,6 +84,11 @@ final class ScopedAccess {
     @Override
     public CompletionStage<?> caughtUp() {
       return whole.caughtUp();
+    }
+
+    @Override
+    public Optional<Instant> swarmTime() {
+      return whole.swarmTime();
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.swarm4j.store.StoreCounts;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Ids;
+import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -51,6 +53,11 @@ public interface StateAccess {
    */
   default boolean isLed() {
     return true;
+  }
+
+  /** The time by which the state is stamped; empty if that is the time of this process. */
+  default Optional<Instant> swarmTime() {
+    return Optional.empty();
   }
 
   /** Whether the manager of this process leads. */

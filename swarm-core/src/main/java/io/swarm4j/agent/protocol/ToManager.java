@@ -20,16 +20,28 @@ public sealed interface ToManager {
    * @param address address under which its tasks and published ports are reached
    * @param inventory what it runs now; null from nodes that do not tell
    * @param remembered of a manager, totals of usage that an earlier leader may not have stored
+   * @param clock the node's wall clock; null from older nodes
    */
   record Register(
       NodeId node,
       NodeDescription description,
       String address,
       @Nullable Inventory inventory,
-      List<Sample> remembered)
+      List<Sample> remembered,
+      @Nullable Instant clock)
       implements ToManager {
     public Register {
       remembered = remembered == null ? List.of() : List.copyOf(remembered);
+    }
+
+    /** Of a node that does not tell its time. */
+    public Register(
+        NodeId node,
+        NodeDescription description,
+        String address,
+        @Nullable Inventory inventory,
+        List<Sample> remembered) {
+      this(node, description, address, inventory, remembered, null);
     }
 
     /** Of a node that remembers no usage. */
@@ -87,8 +99,15 @@ public sealed interface ToManager {
    * @param sent the node's monotonic clock, which means nothing elsewhere and which the answer
    *     repeats; null from older nodes in a swarm without a failover time
    * @param closing whether the node is ending its tasks, and takes no more
+   * @param clock as in {@link Register}
    */
-  record Heartbeat(long session, @Nullable Instant sent, boolean closing) implements ToManager {
+  record Heartbeat(long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock)
+      implements ToManager {
+    /** Of a node that does not tell its time. */
+    public Heartbeat(long session, @Nullable Instant sent, boolean closing) {
+      this(session, sent, closing, null);
+    }
+
     /** In a swarm without leases. */
     public Heartbeat(long session) {
       this(session, null, false);

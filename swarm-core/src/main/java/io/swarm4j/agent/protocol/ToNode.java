@@ -48,6 +48,7 @@ public sealed interface ToNode {
    * @param unconfirmed as in {@link Registered}
    * @param sent what the heartbeat said of itself
    * @param spread the time over which nodes shall spread their return if they lose this leader
+   * @param clock the swarm's time; null from older leaders
    */
   record HeartbeatHeard(
       long session,
@@ -56,8 +57,21 @@ public sealed interface ToNode {
       @Nullable Duration failover,
       @Nullable Duration unconfirmed,
       @Nullable Instant sent,
-      @Nullable Duration spread)
+      @Nullable Duration spread,
+      @Nullable Instant clock)
       implements ToNode {
+    /** Of a leader that does not tell the time. */
+    public HeartbeatHeard(
+        long session,
+        Duration next,
+        long assignments,
+        @Nullable Duration failover,
+        @Nullable Duration unconfirmed,
+        @Nullable Instant sent,
+        @Nullable Duration spread) {
+      this(session, next, assignments, failover, unconfirmed, sent, spread, null);
+    }
+
     /** In a swarm without leases. */
     public HeartbeatHeard(long session, Duration next, long assignments) {
       this(session, next, assignments, null, null, null, null);

@@ -18,6 +18,7 @@ import io.swarm4j.store.internal.Provisional;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class Forwarder implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
 
   private final Manager manager;
+  private final InstantSource clock;
   private final AppliedRequestIds applied;
   private final LeaderLink link;
   private final Supplier<CompletionStage<Void>> barrier;
@@ -56,11 +58,13 @@ public final class Forwarder implements AutoCloseable {
 
   Forwarder(
       Manager manager,
+      InstantSource clock,
       AppliedRequestIds applied,
       LeaderLink link,
       Supplier<CompletionStage<Void>> barrier,
       Chance chance) {
     this.manager = manager;
+    this.clock = clock;
     this.applied = applied;
     this.link = link;
     this.barrier = barrier;
@@ -207,7 +211,7 @@ public final class Forwarder implements AutoCloseable {
 
     private void runAsFollower() {
       View view = manager.store().view();
-      StoreTransaction tx = new StoreTransaction(view, manager.loop().now(), Integer.MAX_VALUE);
+      StoreTransaction tx = new StoreTransaction(view, clock.instant(), Integer.MAX_VALUE);
       T value;
       List<Change> changes;
       try {

@@ -1,5 +1,6 @@
 package io.swarm4j.assembly.internal;
 
+import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.dispatcher.EndpointGate;
@@ -16,6 +17,8 @@ import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
+import io.swarm4j.time.internal.SwarmClock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +41,7 @@ public final class ManagerAssembly implements AutoCloseable {
   private static final long CLOSE_SECONDS = 15;
 
   private final Time time;
+  private final Loop loop;
   private final Manager manager;
   private final ForwardedWrites forwarded;
   private final AppliedRequestIds applied = new AppliedRequestIds();
@@ -47,6 +51,7 @@ public final class ManagerAssembly implements AutoCloseable {
   /**
    * Wires a manager; it begins when {@link #manager} is opened.
    *
+   * @param loop a {@link SwarmClock} if the managers have clocks of their own
    * @param readmission whether an object that a follower wrote on an older state may be stored on
    *     the newest
    * @param components follow up on the dispatcher's writes, in this order
@@ -60,6 +65,7 @@ public final class ManagerAssembly implements AutoCloseable {
       BiPredicate<State, StoreObject> readmission,
       List<? extends Reconciler> components) {
     this.time = time;
+    this.loop = loop;
     this.forwarded = new ForwardedWrites(readmission, applied);
     List<Reconciler> all = new ArrayList<>(List.of(forwarded));
     all.addAll(components);
@@ -70,6 +76,18 @@ public final class ManagerAssembly implements AutoCloseable {
 
   public Manager manager() {
     return manager;
+  }
+
+  /** The time by which the state is stamped. Any thread. */
+  public Instant now() {
+    return loop.now();
+  }
+
+  /** Learns the swarm's time from what the leader tells this manager's agent. Any thread. */
+  public void overhear(ToNode message) {
+    if (loop instanceof SwarmClock clock && message instanceof ToNode.HeartbeatHeard answer) {
+      Optional.ofNullable(answer.clock()).ifPresent(clock::follow);
+    }
   }
 
   /**
@@ -91,7 +109,7 @@ public final class ManagerAssembly implements AutoCloseable {
    */
   public Forwarder forwardOver(
       LeaderLink link, Supplier<CompletionStage<Void>> barrier, Chance chance) {
-    Forwarder fresh = new Forwarder(manager, applied, link, barrier, chance);
+    Forwarder fresh = new Forwarder(manager, this::now, applied, link, barrier, chance);
     forwarder = fresh;
     return fresh;
   }

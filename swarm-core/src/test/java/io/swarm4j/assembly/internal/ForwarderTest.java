@@ -60,7 +60,8 @@ class ForwarderTest {
               limit, () -> answer.completeExceptionally(new UnavailableException("no way out")));
           return answer;
         };
-    return new Forwarder(follower, carriedOut, unanswered, () -> barrier, Chance.seeded(SEED));
+    return new Forwarder(
+        follower, time::now, carriedOut, unanswered, () -> barrier, Chance.seeded(SEED));
   }
 
   @AfterEach

@@ -65,7 +65,7 @@ final class Draft {
   Draft(Host host, RequestContext context, long seed) {
     this.host = host;
     this.snapshot = host.known();
-    this.now = host.options().time().now();
+    this.now = host.now();
     this.context = context;
     this.seed = seed;
     writesIn(host.scope()); // the receipt

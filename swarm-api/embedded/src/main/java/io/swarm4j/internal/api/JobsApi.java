@@ -165,8 +165,7 @@ public record JobsApi(Host host) implements Jobs {
     }
     Instant upTo = status == null ? null : status.scheduledUpTo();
     return Optional.ofNullable(
-        CronCalendar.INSTANCE.next(
-            schedule, Objects.requireNonNullElse(upTo, host.options().time().now())));
+        CronCalendar.INSTANCE.next(schedule, Objects.requireNonNullElse(upTo, host.now())));
   }
 
   @Override

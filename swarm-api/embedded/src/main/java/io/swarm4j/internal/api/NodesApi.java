@@ -157,7 +157,7 @@ public record NodesApi(Host host) implements Nodes {
                 drain.since(),
                 drain.until(),
                 drain.tasks(),
-                new LeavingTasks(view, host.placement(), host.options().time().now()).from(node)));
+                new LeavingTasks(view, host.placement(), host.now()).from(node)));
   }
 
   @Override
@@ -250,8 +250,7 @@ public record NodesApi(Host host) implements Nodes {
 
   @Override
   public NodeAccount explain(Node node, View state) {
-    return new NodeStanding(
-            state, host.network().portProblems(), host.placement(), host.options().time().now())
+    return new NodeStanding(state, host.network().portProblems(), host.placement(), host.now())
         .account(node);
   }
 

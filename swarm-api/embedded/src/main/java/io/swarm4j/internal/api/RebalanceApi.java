@@ -23,7 +23,7 @@ public record RebalanceApi(Host host) implements Rebalance {
 
   private RebalancePlan plan(State state) {
     EngineOptions options = host.options();
-    return RebalancePlanner.plan(state, options.placement(), options.time().now());
+    return RebalancePlanner.plan(state, options.placement(), host.now());
   }
 
   @Override

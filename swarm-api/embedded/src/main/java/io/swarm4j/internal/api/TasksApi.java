@@ -47,7 +47,7 @@ public record TasksApi(Host host) implements Tasks {
   @Override
   public Explanation explain(Task task, View state) {
     PlacementModels placement = host.placement();
-    Instant now = host.options().time().now();
+    Instant now = host.now();
     return PlacementModels.shown(placement.explain(task, state, now), state)
         .withAccount(new TaskStanding(state, placement, now).account(task));
   }

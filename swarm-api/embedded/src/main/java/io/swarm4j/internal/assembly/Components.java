@@ -27,6 +27,7 @@ import io.swarm4j.scheduler.Rebalancer;
 import io.swarm4j.scheduler.Scheduler;
 import io.swarm4j.store.Log;
 import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +39,13 @@ public final class Components {
   /**
    * Assembles a manager on threads of its own.
    *
+   * @param thread the name of {@code loop}
    * @param first run before the reconcilers that every manager has
    */
   public static ManagerAssembly manager(
       String thread,
       Time time,
+      Loop loop,
       Log log,
       ManagerNetwork network,
       PlacementOptions placement,
@@ -50,8 +53,7 @@ public final class Components {
     List<Reconciler> all = new ArrayList<>(first);
     all.addAll(of(network.allocation(), placement));
     ManagerAssembly assembly =
-        new ManagerAssembly(
-            time, time.newLoop(thread), time.newChance(), log, network, Readmission::holds, all);
+        new ManagerAssembly(time, loop, time.newChance(), log, network, Readmission::holds, all);
     network.follow(assembly.manager());
     return assembly.packingHistoryOn(thread + "-history");
   }

@@ -175,7 +175,13 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       }
       members.add(
           Components.manager(
-              thread, options.time(), logs.get(i), network, options.placement(), first));
+              thread,
+              options.time(),
+              options.time().newLoop(thread),
+              logs.get(i),
+              network,
+              options.placement(),
+              first));
     }
     CompletableFuture<@Nullable Void> led = new CompletableFuture<>();
     members.onElection(this::announceLeader);

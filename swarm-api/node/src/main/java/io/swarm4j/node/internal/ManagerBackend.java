@@ -21,6 +21,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.store.View;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +46,11 @@ record ManagerBackend(
   @Override
   public Manager manager() {
     return part.manager();
+  }
+
+  @Override
+  public Optional<Instant> swarmTime() {
+    return Optional.of(part.assembly().now());
   }
 
   @Override

@@ -63,6 +63,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.internal.SwarmClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -153,7 +154,13 @@ public final class ManagerPart implements AutoCloseable {
     assembly =
         resources.own(
             Components.manager(
-                thread, settings.time(), group.log(), network, settings.placement(), first));
+                thread,
+                settings.time(),
+                new SwarmClock(settings.time().newLoop(thread)),
+                group.log(),
+                network,
+                settings.placement(),
+                first));
     manager = assembly.manager();
     reads = new ReadBarrier(manager, this::barrier);
     early = new EarlyCalls(manager, () -> self.equals(group.leader()));
@@ -293,6 +300,10 @@ public final class ManagerPart implements AutoCloseable {
 
   public Manager manager() {
     return manager;
+  }
+
+  ManagerAssembly assembly() {
+    return assembly;
   }
 
   /** Admits nodes while this manager leads. */

@@ -187,7 +187,7 @@ public final class MemberNode implements AutoCloseable {
                 agentLoop,
                 resources.own(time.newLoop(name + "-lease")),
                 time.newChance(),
-                orLocalLeader(remote),
+                overheard(orLocalLeader(remote)),
                 names());
     tasks =
         resources.own(
@@ -244,6 +244,20 @@ public final class MemberNode implements AutoCloseable {
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
+  }
+
+  /** This node's manager learns the swarm's time from what the leader tells its agent. */
+  private Managers overheard(Managers way) {
+    return (receiver, onClose) ->
+        way.connect(
+            message -> {
+              ManagerPart part = manager;
+              if (part != null) {
+                part.assembly().overhear(message);
+              }
+              receiver.accept(message);
+            },
+            onClose);
   }
 
   /** Leads to the manager of this process if it leads, else over the network. */

@@ -33,6 +33,7 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -160,6 +161,11 @@ public final class DeferredBackend implements StateAccess, NodeAccess, NetworkAc
   @Override
   public CompletionStage<?> caughtUp() {
     return withHost(host -> host.state().caughtUp().thenApply(done -> host));
+  }
+
+  @Override
+  public Optional<Instant> swarmTime() {
+    return orElse(host -> host.state().swarmTime(), Optional.empty());
   }
 
   @Override
