@@ -95,7 +95,7 @@ class TransactionsTest {
 
     swarm.transact("r2", this::deploy);
 
-    assertThat(changed).as("the receipt").hasSize(1);
+    assertThat(changed).isEmpty();
   }
 
   @Test
