@@ -110,6 +110,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Loop watchLoop;
   private final EmbeddedNetwork network;
   private final Host host;
+  private volatile PreviousRun previousRun = new PreviousRun(null);
   private int lastAddress;
   private volatile boolean closed;
 
@@ -187,6 +188,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     members.onElection(this::announceLeader);
     members.open(() -> led.complete(null));
     host.waiting().join(led, options.startTimeout());
+    previousRun = new PreviousRun(options.dataDirectory());
     AddressPlan addresses;
     if (options.network() && options.block() != null) {
       addresses = AddressPlan.of(options.block());
@@ -301,7 +303,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
                 agentLoop,
                 watchLoop,
                 options.time().newChance(),
-                members.seenFrom(node.name()),
+                previousRun.forAgentOf(node.name(), members.seenFrom(node.name())),
                 names);
     agent.countConnectionsOf(all -> takeConnections(id, all));
     LocalNode local = new LocalNode(id, node, address, runtime, agent);
@@ -534,6 +536,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.dataDirectory() != null) {
       Closeables.quietly(() -> host.waiting().join(new UsageApi(host).checkpoint(), LAST_SAMPLE));
     }
+    Closeables.quietly(previousRun); // while the directory is still locked
     Closeables.quietly(new MemberGroup(options, members.all()));
     CompletableFuture<?>[] ends =
         localNodes.values().stream()
