@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
@@ -23,6 +24,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -198,11 +200,16 @@ class ClosingTest {
 
   @Test
   void tasksRunOnAtOnceWhenItIsOpenedAgain(@TempDir Path data) {
-    running(swarm("again").dataDirectory(data).start(), 2).close();
+    RestartPolicy late = RestartPolicy.builder().delay(Duration.ofHours(1)).build();
+    ServiceSpec db = ServiceSpec.of("db", "careful").withReplicas(2);
+    try (Swarm swarm = swarm("again").dataDirectory(data).start()) {
+      swarm.services().create(db.withTask(db.task().withRestart(late)));
+      swarm.services().awaitConverged("db", ofSeconds(30));
+    }
     Set<String> before = Set.copyOf(alive);
 
     try (Swarm swarm = swarm("again").dataDirectory(data).start()) {
-      assertThat(swarm.services().await("db", ofSeconds(4)).isConverged()).isTrue();
+      assertThat(swarm.services().await("db", ofSeconds(30)).isConverged()).isTrue();
       assertThat(before).isEmpty();
       assertThat(alive).hasSize(2);
       assertThat(swarm.services().tasks("db"))
