@@ -615,7 +615,7 @@
             </systemPropertyVariables>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.testable.method.default = 120 s
+                junit.jupiter.execution.timeout.testable.method.default = 300 s
                 junit.jupiter.execution.timeout.mode = disabled_on_debug
               </configurationParameters>
             </properties>

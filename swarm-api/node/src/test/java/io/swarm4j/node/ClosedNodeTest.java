@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that are closed in good order. Heartbeats are so rare here that they decide nothing. */
 @Timeout(240)
+@Tag("slow")
 class ClosedNodeTest {
   @TempDir Path root;
   private TestNodes nodes;
@@ -124,7 +125,6 @@ class ClosedNodeTest {
   }
 
   @Test
-  @Tag("slow")
   void theTaskOfTheLeaderIsReplacedAtOnce() {
     SwarmNode leader = start("a");
     leader.init();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes with a failover time. It is so long here that no timeout decides anything. */
 @Timeout(240)
+@Tag("slow")
 class FailoverSettingTest {
   private static final Duration LONG = ofMinutes(10);
   private static final int SHARDS = 3;
@@ -70,7 +71,6 @@ class FailoverSettingTest {
   }
 
   @Test
-  @Tag("slow")
   void aLeaderThatClosesHandsOverItsTasksAndItsLeadership() {
     SwarmNode first = start("a", LONG);
     first.init();

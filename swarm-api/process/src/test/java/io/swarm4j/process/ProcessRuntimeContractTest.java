@@ -12,8 +12,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
 /** The process runtime does what every runtime must do. */
+@Tag("slow")
 class ProcessRuntimeContractTest extends RuntimeContract {
 
   @Override

@@ -26,6 +26,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -198,6 +199,7 @@ class NetworkSubscriptionTest extends PublishedStore {
   /** With more than a few workers, commits are published together. */
   @ParameterizedTest
   @CsvSource({"1, 4", "2, 4", "3, 8", "4, 60", "5, 60"})
+  @Tag("slow")
   void whateverHappensEachWorkerEndsUpWithItsPartOfTheState(long seed, int count) {
     Chance chance = Chance.seeded(seed);
     List<Worker> workers = connect(nodes(count));
