@@ -133,7 +133,7 @@ final class Rules {
         .resideOutsideOfPackage("io.swarm4j.store.codec")
         .and()
         .haveNameNotMatching(
-            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|Fingerprint)(\\$.*)?")
+            ".*\\.(DurableLog|SealedState|Chunk|Batch|RecordMarshaller|FeatureGate|Versions|Declaration|Fingerprint|EntrySize)(\\$.*)?")
         .should()
         .dependOnClassesThat()
         .areAssignableTo(RecordCodec.class)
@@ -151,7 +151,7 @@ final class Rules {
         .and(onlyCall("GuestTasks|TaskBook", TaskBuilder.class, "build"))
         .and(
             onlyCall(
-                "Leases|Orphans|TaskWrites|NewTasks|TaskBook|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection",
+                "Leases|Orphans|TaskWrites|NewTasks|TaskBook|SchedulingTurns|GuestTasks|IdealNodes|NetworkStateProjection|PreviousRun",
                 TaskStatus.class,
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
