@@ -39,6 +39,10 @@ public final class DiskSpace {
 
   /** What a manager that could not write says to all who ask it afterwards. */
   public static UnavailableException lost(String manager, Path directory, Throwable cause) {
+    Throwable root = cause; // has what the system said
+    while (root.getCause() != null) {
+      root = root.getCause();
+    }
     return new UnavailableException(
         String.format(
             Locale.ROOT,
@@ -46,7 +50,7 @@ public final class DiskSpace {
                 + " or repair the disk, and start the node again",
             manager,
             directory,
-            cause.getMessage()),
+            root.getMessage()),
         cause);
   }
 }
