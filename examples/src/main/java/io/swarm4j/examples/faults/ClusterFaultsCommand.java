@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true,
     description =
         "Runs three copies of an application with a singleton, 16 shards and a schedule; kills,"
-            + " pauses, cuts off and upgrades them, and takes their disks. Checks that no two"
+            + " pauses, cuts off and upgrades them, and takes or copies their disks, while it drains or removes them, sets clocks, or changes their failover time. Checks that no two"
             + " holders work at once, no shard stays without a worker, and no scheduled run is lost"
             + " or doubled.",
     exitCodeListHeading = "Exit codes:%n",

@@ -22,20 +22,34 @@ import org.jspecify.annotations.Nullable;
  * again, evenly shared.
  */
 final class ClusterRun implements AutoCloseable {
+  private static final Duration CLOCK_STEP = Duration.ofSeconds(10);
+
   private final Random random;
   private final Duration failover;
   private final Consumer<String> log;
   private final MemberCluster cluster;
-  private final List<Duration> takeovers = new ArrayList<>();
   private @Nullable Switchboard network;
   private int lostDisks;
+  private int takeovers;
+  private int timely;
 
   enum Kind {
     KILL,
     PAUSE,
     PARTITION,
     LOST_DISK,
+    COPIED_DISK,
     UPGRADE
+  }
+
+  /** What else happens to the member while its fault lasts. */
+  private enum Action {
+    NOTHING,
+    DRAIN,
+    REMOVAL,
+    CLOCK_BACK,
+    CLOCK_AHEAD,
+    OTHER_FAILOVER
   }
 
   ClusterRun(Path directory, long seed, Duration failover, Consumer<String> log) {
@@ -60,7 +74,7 @@ final class ClusterRun implements AutoCloseable {
       network = new Switchboard();
     } else {
       log.accept("without root and iproute2 no member is cut off");
-      kinds.remove(Kind.PARTITION);
+      kinds.removeAll(List.of(Kind.PARTITION, Kind.COPIED_DISK));
     }
     List<String> found = new ArrayList<>();
     try {
@@ -79,13 +93,7 @@ final class ClusterRun implements AutoCloseable {
     }
     found.addAll(cluster.violations());
     log.accept(cluster.resource().report());
-    log.accept(
-        takeovers.stream().filter(time -> time.compareTo(failover) <= 0).count()
-            + " of "
-            + takeovers.size()
-            + " takeovers were within the failover time of "
-            + failover.toMillis()
-            + " ms");
+    log.accept(timely + " of " + takeovers + " takeovers were within the failover time");
     return found;
   }
 
@@ -95,70 +103,157 @@ final class ClusterRun implements AutoCloseable {
     int member =
         random.nextBoolean() ? leader : (leader + random.nextInt(2)) % MemberCluster.MEMBERS + 1;
     Thread.sleep(random.nextInt(300));
+    Action action = Action.values()[random.nextInt(Action.values().length)];
     String outcome =
         switch (kind) {
-          case KILL -> kill(member, false);
-          case LOST_DISK -> kill(member, true);
-          case PAUSE -> pause(member);
-          case PARTITION -> partition(member);
-          case UPGRADE -> upgrade(member);
+          case KILL -> kill(member, false, action);
+          case LOST_DISK -> kill(member, true, action);
+          case PAUSE -> pause(member, action);
+          case PARTITION -> partition(member, action);
+          case COPIED_DISK -> copy(member, action);
+          case UPGRADE -> upgrade(member, action);
         };
-    return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+    undo(action, member);
+    return text(kind)
         + " of "
         + MemberCluster.name(member)
-        + (member == leader ? ", the leader: " : ": ")
+        + (member == leader ? ", the leader" : "")
+        + (action == Action.NOTHING ? "" : ", with " + text(action))
+        + ": "
         + outcome;
   }
 
-  private String kill(int member, boolean losesDisk) throws IOException, InterruptedException {
+  private static String text(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  private String kill(int member, boolean losesDisk, Action action)
+      throws IOException, InterruptedException {
     Instant killed = Instant.now();
     cluster.process(member).kill();
     if (losesDisk) {
-      Path folder = cluster.folder(member);
-      Files.move(folder, folder.resolveSibling(folder.getFileName() + "-lost-" + ++lostDisks));
+      loseDisk(member);
     }
-    String outcome = last(member, killed);
+    String outcome = last(member, killed, action, false);
     cluster.restart(member);
     return outcome;
   }
 
-  private String pause(int member) throws IOException, InterruptedException {
+  private void loseDisk(int member) throws IOException {
+    Path folder = cluster.folder(member);
+    Files.move(folder, folder.resolveSibling(folder.getFileName() + "-lost-" + ++lostDisks));
+  }
+
+  private String pause(int member, Action action) throws IOException, InterruptedException {
     Instant from = Instant.now();
     cluster.process(member).signal("STOP");
     try {
-      return last(member, from);
+      return last(member, from, action, false);
     } finally {
       cluster.process(member).signal("CONT");
       cluster.resource().paused(MemberCluster.name(member), from, Instant.now());
     }
   }
 
-  private String partition(int member) throws IOException, InterruptedException {
+  private String partition(int member, Action action) throws IOException, InterruptedException {
     Switchboard cables = Objects.requireNonNull(network);
     cables.pull(member);
-    String outcome = last(member, Instant.now());
+    String outcome = last(member, Instant.now(), action, true);
     cables.plugIn(member);
     return outcome;
   }
 
-  private String upgrade(int member) throws IOException, InterruptedException {
+  private String copy(int member, Action action) throws IOException, InterruptedException {
+    Map<String, Holder> held = cluster.heldBy(member);
+    try (ManagerProcess original = cluster.replaceByCopy(member, Objects.requireNonNull(network))) {
+      act(action, member, original);
+      cluster.await(
+          "a successor for each part of the original",
+          () ->
+              held.entrySet().stream()
+                  .allMatch(
+                      part -> cluster.resource().hasSuccessor(part.getKey(), part.getValue())));
+      Thread.sleep(failover.toMillis()); // in which an original that still worked would be seen
+    }
+    return "the copy has taken its place";
+  }
+
+  private String upgrade(int member, Action action) throws IOException, InterruptedException {
     Duration gap = cluster.terminate(member);
+    act(action, member, null);
     cluster.upgrade(member);
     cluster.restart(member);
     return "its work stood still for " + gap.toMillis() + " ms";
   }
 
   /** A third of the faults end at some moment of the failover; the others outlast it. */
-  private String last(int member, Instant since) throws InterruptedException {
+  private String last(int member, Instant since, Action action, boolean listens)
+      throws InterruptedException {
+    Map<String, Holder> held = cluster.heldBy(member);
+    Duration promised = cluster.longestFailover();
+    act(action, member, listens ? cluster.process(member) : null);
     if (random.nextInt(3) == 0) {
       long millis = random.nextLong(failover.toMillis());
       Thread.sleep(millis);
       return "over after " + millis + " ms";
     }
-    Map<String, Holder> held = cluster.heldBy(member);
     Duration takeover = cluster.awaitTakeover(member, held, since);
-    takeovers.add(takeover);
+    takeovers++;
+    timely += takeover.compareTo(promised) <= 0 ? 1 : 0;
     return "its work ran elsewhere after " + takeover.toMillis() + " ms";
+  }
+
+  /**
+   * Acts through another member.
+   *
+   * @param struck the process that has the fault, if it still takes orders; else the clock of
+   *     another member is set
+   */
+  private void act(Action action, int member, @Nullable ManagerProcess struck)
+      throws InterruptedException {
+    String name = MemberCluster.name(member);
+    ManagerProcess other = beside(member);
+    ManagerProcess clock = struck == null ? other : struck;
+    switch (action) {
+      case NOTHING -> {}
+      case DRAIN -> order(other, "availability " + name + " DRAIN");
+      case REMOVAL -> {
+        order(other, "demote " + name);
+        Instant end = Instant.now().plus(failover);
+        while (!other.ask("remove " + name).startsWith("OK") && Instant.now().isBefore(end)) {
+          Thread.sleep(20); // refused for as long as the member counts as ready
+        }
+      }
+      case CLOCK_BACK -> clock.require("clock " + CLOCK_STEP.negated());
+      case CLOCK_AHEAD -> clock.require("clock " + CLOCK_STEP);
+      case OTHER_FAILOVER -> cluster.changeFailover(member);
+    }
+  }
+
+  /** Makes the cluster whole again. */
+  private void undo(Action action, int member) throws IOException, InterruptedException {
+    switch (action) {
+      case NOTHING -> {}
+      case DRAIN -> order(beside(member), "availability " + MemberCluster.name(member) + " ACTIVE");
+      case REMOVAL -> {
+        cluster.process(member).kill();
+        loseDisk(member);
+        cluster.restart(member);
+      }
+      case CLOCK_BACK, CLOCK_AHEAD -> {
+        cluster.process(member).require("clock " + Duration.ZERO);
+        beside(member).require("clock " + Duration.ZERO);
+      }
+      case OTHER_FAILOVER -> cluster.restart(member);
+    }
+  }
+
+  private ManagerProcess beside(int member) {
+    return cluster.process(member % MemberCluster.MEMBERS + 1);
+  }
+
+  private void order(ManagerProcess member, String order) throws InterruptedException {
+    cluster.await("the answer to '" + order + "'", () -> member.ask(order).startsWith("OK"));
   }
 
   @Override

@@ -84,6 +84,11 @@ final class FencedResource {
         .findFirst();
   }
 
+  /** Whether a part has had a holder with a higher token, on any member. */
+  synchronized boolean hasSuccessor(String part, Holder from) {
+    return holdersOf(part).higherKey(from.token()) != null;
+  }
+
   /** The time between the last write of a holder and the first of the next. */
   synchronized Duration gapAfter(String part, Holder from) {
     NavigableMap<Long, Holder> holders = holdersOf(part);

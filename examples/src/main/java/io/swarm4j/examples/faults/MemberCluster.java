@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,8 @@ public final class MemberCluster implements AutoCloseable {
   private final List<String> addresses = new ArrayList<>();
   private final List<ManagerProcess> members = new ArrayList<>();
   private final int[] versions = {1, 1, 1};
+  private final int[] copies = {0, 0, 0};
+  private final Duration[] extraFailover = {Duration.ZERO, Duration.ZERO, Duration.ZERO};
   private final FencedResource resource;
 
   /**
@@ -59,25 +62,67 @@ public final class MemberCluster implements AutoCloseable {
   void start(@Nullable Switchboard network) throws IOException, InterruptedException {
     int port = network == null ? freePorts() : 0;
     for (int number = 1; number <= MEMBERS; number++) {
-      String name = name(number);
       String address =
           network == null
               ? "127.0.0.1:" + (port + 2 * (number - 1))
               : network.address(number) + ":2377";
       addresses.add(address);
-      members.add(
-          new ManagerProcess(
-              MemberProgram.class,
-              folder(number),
-              name,
-              address,
-              network == null ? List.of() : network.add(number),
-              line -> resource.hear(name, line)));
+      members.add(newProcess(number, network));
     }
     for (int number = 1; number <= MEMBERS; number++) {
       restart(number);
     }
     awaitShares();
+  }
+
+  private ManagerProcess newProcess(int number, @Nullable Switchboard network)
+      throws IOException, InterruptedException {
+    String name = name(number);
+    return new ManagerProcess(
+        MemberProgram.class,
+        folder(number),
+        name,
+        addresses.get(number - 1),
+        network == null ? List.of() : network.add(number),
+        line -> resource.hear(name, line));
+  }
+
+  /**
+   * Cuts a member off for good, and starts a copy of its disk at its address.
+   *
+   * @return the original, which still runs
+   */
+  ManagerProcess replaceByCopy(int number, Switchboard network)
+      throws IOException, InterruptedException {
+    ManagerProcess original = process(number);
+    Path disk = folder(number);
+    copies[number - 1]++;
+    try {
+      original.signal("STOP"); // a snapshot of the disk is of one moment
+      Instant from = Instant.now();
+      network.pull(number);
+      Commands.run("cp", "-a", disk.toString(), folder(number).toString());
+      original.signal("CONT");
+      resource.paused(name(number), from, Instant.now());
+      members.set(number - 1, newProcess(number, network));
+      restart(number);
+    } catch (IOException | InterruptedException | RuntimeException failed) {
+      original.kill();
+      throw failed;
+    }
+    return original;
+  }
+
+  /**
+   * From its next start on, a member asks for a failover time that is a second longer, or no more.
+   */
+  void changeFailover(int number) {
+    extraFailover[number - 1] = Duration.ofSeconds(1).minus(extraFailover[number - 1]);
+  }
+
+  /** The failover time that the cluster has by the settings of its members. */
+  Duration longestFailover() {
+    return failover.plus(Collections.max(List.of(extraFailover)));
   }
 
   /** The first of two ports for each member, below those that the system gives out by itself. */
@@ -103,7 +148,8 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   Path folder(int number) {
-    return directory.resolve(name(number));
+    int copy = copies[number - 1];
+    return directory.resolve(name(number) + (copy == 0 ? "" : "-copy-" + copy));
   }
 
   ManagerProcess process(int number) {
@@ -120,7 +166,7 @@ public final class MemberCluster implements AutoCloseable {
     process(number)
         .restart(
             String.join(",", addresses),
-            failover.toString(),
+            failover.plus(extraFailover[number - 1]).toString(),
             versions[number - 1] + ".0",
             String.valueOf(period));
   }

@@ -36,8 +36,10 @@ final class MemberProgram {
    * application's version, and the seconds between two scheduled runs; 0 for idle workers.
    */
   public static void main(String[] args) throws IOException {
+    SteppingTime time = new SteppingTime();
     SwarmNode node =
         SwarmNode.builder(Path.of(args[0]))
+            .time(time)
             .hostname(args[1])
             .listen(args[2])
             .members(List.of(args[3].split(",")))
@@ -55,7 +57,7 @@ final class MemberProgram {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] question = line.split(" ", 2);
-        System.out.println(question[0] + " " + answer(node, question[1]));
+        System.out.println(question[0] + " " + answer(node, time, question[1].split(" ")));
       }
     }
     System.exit(0);
@@ -112,9 +114,14 @@ final class MemberProgram {
     System.out.println("run " + call.run() + " " + call.token() + " " + call.due().orElseThrow());
   }
 
-  private static String answer(SwarmNode node, String question) {
+  private static String done(Runnable order) {
+    order.run();
+    return "OK";
+  }
+
+  private static String answer(SwarmNode node, SteppingTime time, String[] words) {
     try {
-      return switch (question) {
+      return switch (words[0]) {
         case "ping" -> "OK";
         case "troubles" -> "OK " + String.join("; ", node.troubles());
         case "leader" ->
@@ -123,7 +130,21 @@ final class MemberProgram {
                     .filter(each -> each.manager() != null && each.manager().leader())
                     .map(Node::hostname)
                     .collect(Collectors.joining(","));
-        default -> "ERR what is " + question + "?";
+        case "clock" -> done(() -> time.setOffset(Duration.parse(words[1])));
+        case "availability" ->
+            done(
+                () ->
+                    node.swarm()
+                        .nodes()
+                        .availability(words[1], Node.Availability.valueOf(words[2])));
+        case "demote" ->
+            done(
+                () ->
+                    node.swarm()
+                        .nodes()
+                        .update(words[1], spec -> spec.withRole(Node.NodeRole.WORKER)));
+        case "remove" -> done(() -> node.swarm().nodes().remove(words[1], false));
+        default -> "ERR what is " + words[0] + "?";
       };
     } catch (SwarmException refused) {
       return "ERR " + String.valueOf(refused.getMessage()).replace('\n', ' ');

@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * A network of this run alone: each manager has a namespace of its own, and a cable to one switch
@@ -13,6 +16,8 @@ import java.util.List;
 final class Switchboard implements AutoCloseable {
   private final String name = "s4jf" + ProcessHandle.current().pid();
   private final List<String> namespaces = new ArrayList<>();
+
+  private final Map<Integer, String> cables = new HashMap<>();
 
   Switchboard() throws IOException, InterruptedException {
     namespace(name);
@@ -30,10 +35,14 @@ final class Switchboard implements AutoCloseable {
     namespaces.add(namespace);
   }
 
-  /** Adds a manager's place; returns what its command has to begin with. */
+  /**
+   * Adds a manager's place, or another with the same address; returns what its command has to begin
+   * with.
+   */
   List<String> add(int number) throws IOException, InterruptedException {
-    String place = name + "-" + number;
-    String cable = "cable" + number;
+    String place = name + "-" + namespaces.size();
+    String cable = "cable" + namespaces.size();
+    cables.put(number, cable);
     namespace(place);
     ip("link", "add", "eth0", "netns", place, "type", "veth", "peer", "name", cable, "netns", name);
     ip("-n", place, "addr", "add", address(number) + "/24", "dev", "eth0");
@@ -49,11 +58,15 @@ final class Switchboard implements AutoCloseable {
 
   /** Cuts a manager off from all others. */
   void pull(int number) throws IOException, InterruptedException {
-    ip("-n", name, "link", "set", "cable" + number, "down");
+    ip("-n", name, "link", "set", cable(number), "down");
   }
 
   void plugIn(int number) throws IOException, InterruptedException {
-    ip("-n", name, "link", "set", "cable" + number, "up");
+    ip("-n", name, "link", "set", cable(number), "up");
+  }
+
+  private String cable(int number) {
+    return Objects.requireNonNull(cables.get(number));
   }
 
   private static void ip(String... words) throws IOException, InterruptedException {
