@@ -16,12 +16,10 @@ import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.Waiting;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.network.NetworkLookup;
@@ -38,7 +36,6 @@ import io.swarm4j.node.internal.pki.Renewal;
 import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.relay.NetworkStateReceiver;
 import io.swarm4j.node.internal.relay.SavedNetworkState;
-import io.swarm4j.node.internal.rpc.DuplicateNodeException;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -47,7 +44,6 @@ import io.swarm4j.node.internal.rpc.ManagerClient;
 import io.swarm4j.node.internal.rpc.MeetService;
 import io.swarm4j.node.internal.rpc.NodeProtocol;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Certified;
-import io.swarm4j.node.internal.rpc.NodeProtocol.Done;
 import io.swarm4j.node.internal.rpc.NodeProtocol.DrainRequest;
 import io.swarm4j.node.internal.rpc.NodeProtocol.Drained;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
@@ -93,14 +89,6 @@ public final class MemberNode implements AutoCloseable {
   private static final Duration LEAVE_LIMIT = Duration.ofSeconds(5);
   private static final Duration RESOLVE_LIMIT = Duration.ofSeconds(5);
   private static final Duration RENEW_LIMIT = Duration.ofSeconds(30);
-  private static final Duration ANNOUNCE_LIMIT = Duration.ofSeconds(60);
-  private static final Duration ANNOUNCE_RETRY = Duration.ofSeconds(1);
-
-  /** How long a manager that joins waits for the first word of the leader in its log. */
-  private static final Duration SILENCE_LIMIT = Duration.ofSeconds(20);
-
-  /** How long it may take to catch up once it is spoken to. */
-  private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(10);
 
   /** How long tasks may take to end once they are ended by force. */
   private static final Duration LAST_STEPS = Duration.ofSeconds(2);
@@ -119,6 +107,7 @@ public final class MemberNode implements AutoCloseable {
   private final ManagerClient client;
   private final LeaderCalls calls;
   private final String incarnation;
+  private final ManagerSupervisor supervisor;
   private final Renewal renewal;
   private final Runtime runtime;
   private final @Nullable HostDataPlane dataPlane;
@@ -169,6 +158,7 @@ public final class MemberNode implements AutoCloseable {
     incarnation = Long.toHexString(chance.nextLong());
     client = resources.own(new ManagerClient(NodeTls.client(own, time), connections, incarnation));
     calls = resources.own(new LeaderCalls(client, known, agentLoop, chance));
+    supervisor = new ManagerSupervisor(this, directory, calls, roles, agentLoop);
     renewal =
         resources.own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
     RemoteManagers remote = new RemoteManagers(client, known, chance, this::hear);
@@ -229,7 +219,7 @@ public final class MemberNode implements AutoCloseable {
     ManagerPart part = manager;
     if (part != null) {
       part.moveTo(Advertised.address(settings, 0).host());
-      announceUntilHeard(part);
+      supervisor.announceUntilHeard(part);
     }
   }
 
@@ -394,7 +384,7 @@ public final class MemberNode implements AutoCloseable {
               if (failure == null) {
                 roles.execute(() -> follow(part));
               } else if (manager == part) {
-                roles.schedule(ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
+                roles.schedule(ManagerSupervisor.ANNOUNCE_RETRY, () -> followOnceCaughtUp(part));
               }
             });
   }
@@ -433,55 +423,7 @@ public final class MemberNode implements AutoCloseable {
    * @throws UnavailableException if the leader does not let it take part, or does not reach it
    */
   public void takePart(ManagerPart part) {
-    Duration limit = SILENCE_LIMIT;
-    while (true) {
-      try {
-        Joining.await(announce(part, limit));
-        return;
-      } catch (UnavailableException late) {
-        if (calls.isClosed()) {
-          throw late;
-        }
-        if (limit.equals(CATCH_UP_LIMIT) || !part.isSpokenTo()) {
-          throw new UnavailableException(
-              "this node cannot be a manager at "
-                  + part.whereabouts().raft()
-                  + ", where other managers look for it: "
-                  + late.getMessage(),
-              late);
-        }
-        limit = CATCH_UP_LIMIT;
-      }
-    }
-  }
-
-  /** Asks the leader to let this manager take part, wherever it is now. */
-  private CompletionStage<Done> announce(ManagerPart part, Duration limit) {
-    return calls.call(NodeProtocol.MANAGE, part.whereabouts(), limit);
-  }
-
-  private void announceUntilHeard(ManagerPart part) {
-    if (part.manager().isLeading()) {
-      if (!part.isRecorded() && manager == part) { // it may not lead for long enough to write it
-        agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
-      }
-      return;
-    }
-    announce(part, ANNOUNCE_LIMIT)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null || manager != part) {
-                return;
-              }
-              if (Waiting.cause(failure) instanceof DuplicateNodeException duplicate) {
-                LOG.error("this manager takes no part: {}", duplicate.getMessage());
-                roles.execute(this::stopManaging);
-              } else {
-                LOG.warn(
-                    "this manager does not take part yet: {}", Waiting.cause(failure).getMessage());
-                agentLoop.schedule(ANNOUNCE_RETRY, () -> announceUntilHeard(part));
-              }
-            });
+    supervisor.takePart(part);
   }
 
   private EngineOptions engineOptions() {
@@ -540,7 +482,7 @@ public final class MemberNode implements AutoCloseable {
     var unused = inUse.thenRun(agent::start);
     endDrain();
     if (part != null) {
-      announceUntilHeard(part);
+      supervisor.announceUntilHeard(part);
     }
   }
 
@@ -649,37 +591,27 @@ public final class MemberNode implements AutoCloseable {
     roles.execute(
         () -> {
           if (group != null) {
-            promote(group);
+            supervisor.promote(group);
           } else if (manager != null) {
-            demote();
+            supervisor.demote();
           }
         });
     agent.disconnect(); // it comes back under the new certificate, and describes itself anew
   }
 
-  private void promote(Group group) {
-    if (manager != null || closed || identity().role() != NodeRole.MANAGER) {
-      return;
-    }
-    try {
-      directory.clearLog(); // of an earlier time as a manager, under which it was removed
-      announceUntilHeard(manage(ManagerGroup.enter(settings, own, directory, group)));
-      LOG.info("this node is a manager now");
-    } catch (RuntimeException failed) {
-      if (closed) {
-        return;
-      }
-      LOG.warn("this node cannot be a manager yet, next try in {}", ANNOUNCE_RETRY, failed);
-      roles.schedule(ANNOUNCE_RETRY, () -> promote(group));
-    }
+  boolean isClosed() {
+    return closed;
   }
 
-  private void demote() {
+  /** Starts a manager that enters the group of the others. */
+  ManagerPart enter(Group group) {
+    return manage(ManagerGroup.enter(settings, own, directory, group));
+  }
+
+  /** Ends the manager, and follows the network state as a worker does. */
+  void becomeWorker() {
     stopManaging();
     watchLoop.execute(networkState::takeOver);
-    directory.clearLog();
-    directory.update(memory -> memory.withRaft("", Map.of()));
-    LOG.info("this node is a worker now");
   }
 
   /** Ends this node's tasks in good order, and its agent with them. */
@@ -695,7 +627,7 @@ public final class MemberNode implements AutoCloseable {
     Closeables.quietly(agent);
   }
 
-  private synchronized void stopManaging() {
+  synchronized void stopManaging() {
     ManagerPart part = manager;
     Host facade = host;
     manager = null;
@@ -730,13 +662,13 @@ public final class MemberNode implements AutoCloseable {
       return;
     }
     calls
-        .call(NodeProtocol.DRAIN, new DrainRequest(false), ANNOUNCE_LIMIT)
+        .call(NodeProtocol.DRAIN, new DrainRequest(false), ManagerSupervisor.ANNOUNCE_LIMIT)
         .whenComplete(
             (done, failure) -> {
               if (failure == null) {
                 directory.saveDrained(false);
               } else {
-                agentLoop.schedule(ANNOUNCE_RETRY, this::endDrain);
+                agentLoop.schedule(ManagerSupervisor.ANNOUNCE_RETRY, this::endDrain);
               }
             });
   }
