@@ -127,7 +127,8 @@ public interface Nodes {
   /**
    * Removes a node from the swarm.
    *
-   * @param force whether to remove it even if it is ready; a node of this JVM then stops
+   * @param force whether to remove it even if it is ready; a node of this JVM then stops. With
+   *     force, the successors of its fenced tasks do not wait for their leases
    */
   void remove(String node, boolean force);
 

@@ -65,6 +65,41 @@ class WorkersTest {
   }
 
   @Test
+  void aSwarmThatIsOpenedAgainStartsItsSingletonWithAHigherToken(@TempDir Path data)
+      throws Exception {
+    BlockingQueue<Long> tokens = new LinkedBlockingQueue<>();
+    Workers.Code<Lease> billing =
+        lease -> {
+          tokens.add(lease.token());
+          lease.awaitEnd();
+        };
+    long last = 0;
+    for (int i = 0; i < 3; i++) {
+      Swarm swarm =
+          swarm(Workers.builder().singleton("billing", billing)).dataDirectory(data).start();
+      try (swarm) {
+        long token = tokens.take();
+        assertThat(token).isGreaterThan(last);
+        last = token;
+      }
+    }
+  }
+
+  @Test
+  void theHistorySaysThatAForcedRemovalHasSkippedALease() throws Exception {
+    try (Swarm swarm =
+        swarm(Workers.builder().sharded("consume", 2, Lease::awaitEnd)).workers(1).start()) {
+      swarm.services().awaitConverged("consume", LIMIT);
+      Task held = swarm.nodes().tasks("w1").get(0);
+
+      swarm.nodes().remove("w1", true);
+
+      swarm.services().awaitConverged("consume", LIMIT);
+      assertThat(swarm.history().ofTask(held.id().toString())).asString().contains("by force");
+    }
+  }
+
+  @Test
   void shardsKnowIndexAndCountAndAreSpreadFromTheStart() throws Exception {
     BlockingQueue<String> started = new LinkedBlockingQueue<>();
     Workers.Code<Shard> consume =
