@@ -9,9 +9,6 @@ import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.node.SwarmNode;
-import io.swarm4j.node.TestCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -35,9 +32,11 @@ class ReleasedClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration FAILOVER = Duration.ofSeconds(20);
   private static final List<String> NAMES = List.of("a", "b", "c");
-  private static final List<Integer> KEPT_PORTS = List.of(23810, 23820, 23830);
 
-  private final List<String> addresses = TestCluster.freeAddresses(NAMES.size());
+  /** The replicated state has these; they are below the ports that systems give out. */
+  private static final List<String> ADDRESSES =
+      List.of("127.0.0.1:23810", "127.0.0.1:23820", "127.0.0.1:23830");
+
   private final List<SwarmNode> members = new ArrayList<>();
   private final Map<String, CompletableFuture<Long>> firstTokens = new ConcurrentHashMap<>();
   @TempDir Path directory;
@@ -52,7 +51,6 @@ class ReleasedClusterTest {
   void theMembersContinueWithAllThatTheyHad() throws Exception {
     expected = Released.expected(new Released("0.3.0").unpack("cluster", directory));
     for (String name : NAMES) {
-      moveToFreePorts(directory.resolve(name));
       members.add(start(name));
     }
     for (SwarmNode member : members) {
@@ -88,19 +86,6 @@ class ReleasedClusterTest {
     }
   }
 
-  /** Each member has the port of the list, and the next one for Raft. */
-  private void moveToFreePorts(Path member) throws IOException {
-    for (String name : List.of("cluster.properties", "node.properties", "places.properties")) {
-      String text = Files.readString(member.resolve(name));
-      for (int i = 0; i < NAMES.size(); i++) {
-        int port = Integer.parseInt(addresses.get(i).split(":")[1]);
-        text = text.replace(":" + KEPT_PORTS.get(i), ":" + port);
-        text = text.replace(":" + (KEPT_PORTS.get(i) + 1), ":" + (port + 1));
-      }
-      Files.writeString(member.resolve(name), text);
-    }
-  }
-
   private SwarmNode start(String name) {
     Workers workers =
         Workers.builder()
@@ -128,8 +113,8 @@ class ReleasedClusterTest {
             .build();
     return SwarmNode.builder(directory.resolve(name))
         .hostname(name)
-        .listen(addresses.get(NAMES.indexOf(name)))
-        .members(addresses)
+        .listen(ADDRESSES.get(NAMES.indexOf(name)))
+        .members(ADDRESSES)
         .secret("the secret of the kept cluster")
         .failover(FAILOVER)
         .cluster(ClusterSpec.DEFAULT.withCertificateExpiry(Duration.ofDays(3650)))

@@ -34,7 +34,8 @@ class ConfirmedWritesTest {
           return "OK " + !write.equals("meanwhile");
         });
 
-    assertThat(ledger.report()).endsWith("1 reads answered; none lost, no stale read, linearizable");
+    assertThat(ledger.report())
+        .endsWith("1 reads answered; none lost, no stale read, linearizable");
   }
 
   @Test
