@@ -32,6 +32,9 @@ public final class SwarmClock implements Loop {
   /** A late message looks like a clock that was set back, but not for this long. */
   private static final Duration SETBACK_DELAY = Duration.ofSeconds(10);
 
+  /** A first reading that is behind by less may have waited for its connection. */
+  private static final Duration MAX_DELAY = Duration.ofSeconds(30);
+
   private final Loop own;
   private final Map<Object, RemoteClock> managers = new HashMap<>();
   private @Nullable RemoteClock leader;
@@ -119,7 +122,13 @@ public final class SwarmClock implements Loop {
   private RemoteClock read(@Nullable RemoteClock known, Instant reading) {
     MonotonicTime now = MonotonicTime.now(own);
     Instant seen = now.originOf(reading);
-    if (known == null || seen.isAfter(known.origin())) {
+    if (known == null) {
+      Instant present = now.originOf(now());
+      boolean maybeLate = seen.isAfter(present.minus(MAX_DELAY));
+      return maybeLate
+          ? read(new RemoteClock(present, null), reading)
+          : new RemoteClock(seen, null);
+    } else if (seen.isAfter(known.origin())) {
       return new RemoteClock(seen, null);
     }
     MonotonicTime behindSince = known.behindSince();

@@ -50,6 +50,13 @@ class SwarmClockTest {
   }
 
   @Test
+  void firstReadingsThatHaveWaitedDoNotSetItBack() {
+    THREE.forEach(manager -> vote(manager, ofSeconds(-4)));
+
+    assertThat(error()).isZero();
+  }
+
+  @Test
   void aNewLeaderKeepsTheTimeOfTheFormerOneUntilItHasHeardTheOthers() {
     time.skew(own, ofHours(1));
     clock.follow(time.now());
