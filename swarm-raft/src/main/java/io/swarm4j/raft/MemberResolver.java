@@ -2,11 +2,13 @@ package io.swarm4j.raft;
 
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.EquivalentAddressGroup;
 import org.apache.ratis.thirdparty.io.grpc.NameResolver;
 import org.apache.ratis.thirdparty.io.grpc.NameResolverProvider;
@@ -17,30 +19,35 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves identities of members to their present addresses, where Ratis dials {@code
- * swarm4j:///group/member}.
+ * swarm4j:///group/member?from=caller}.
  *
  * <p>gRPC keeps its resolvers per JVM, so this is one for all groups; it holds the address books of
- * the logs that are open.
+ * the logs that are open. Several members of a group may share a JVM, so the caller's book comes
+ * first. An address from a stored configuration names another caller or none.
  */
 final class MemberResolver extends NameResolverProvider {
   private static final String SCHEME = "swarm4j";
+  private static final String FROM = "from=";
   private static final MemberResolver INSTANCE = new MemberResolver();
 
   static {
     NameResolverRegistry.getDefaultRegistry().register(INSTANCE);
   }
 
-  private final Map<String, List<AddressBook>> books = new ConcurrentHashMap<>();
+  private final Map<String, List<Book>> books = new ConcurrentHashMap<>();
+
+  private record Book(String owner, AddressBook addresses) {}
 
   private MemberResolver() {}
 
   /** What a member's address is called in the configuration of a group. */
-  static String target(String group, String member) {
-    return SCHEME + ":///" + group + "/" + member;
+  static String target(String group, String member, String caller) {
+    return SCHEME + ":///" + group + "/" + member + "?" + FROM + caller;
   }
 
-  /** Resolves the members of a group by a book; returns what ends that. */
-  static Runnable use(String group, AddressBook book) {
+  /** Resolves the members of a group by the book of one of them; returns what ends that. */
+  static Runnable use(String group, String owner, AddressBook addresses) {
+    Book book = new Book(owner, addresses);
     INSTANCE.books.computeIfAbsent(group, first -> new CopyOnWriteArrayList<>()).add(book);
     return () ->
         INSTANCE.books.computeIfPresent(
@@ -55,7 +62,7 @@ final class MemberResolver extends NameResolverProvider {
   public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
     String[] path = target.getPath().split("/");
     return SCHEME.equals(target.getScheme()) && path.length == 3
-        ? new Resolver(path[1], path[2])
+        ? new Resolver(path[1], path[2], target.getQuery())
         : null;
   }
 
@@ -77,12 +84,20 @@ final class MemberResolver extends NameResolverProvider {
   private final class Resolver extends NameResolver {
     private final String group;
     private final String member;
+    private final @Nullable String query;
     private @Nullable Listener2 listener;
     private List<Runnable> unsubscribe = List.of();
 
-    Resolver(String group, String member) {
+    Resolver(String group, String member, @Nullable String query) {
       this.group = group;
       this.member = member;
+      this.query = query;
+    }
+
+    private Stream<AddressBook> books() {
+      return books.getOrDefault(group, List.of()).stream()
+          .sorted(Comparator.comparing(book -> !(FROM + book.owner()).equals(query)))
+          .map(Book::addresses);
     }
 
     /** The host name that TLS checks the other side's certificate against. */
@@ -94,10 +109,7 @@ final class MemberResolver extends NameResolverProvider {
     @Override
     public void start(Listener2 newListener) {
       listener = newListener;
-      unsubscribe =
-          books.getOrDefault(group, List.of()).stream()
-              .map(book -> book.onChange(this::refresh))
-              .toList();
+      unsubscribe = books().map(book -> book.onChange(this::refresh)).toList();
       refresh();
     }
 
@@ -108,9 +120,7 @@ final class MemberResolver extends NameResolverProvider {
         return;
       }
       Optional<InetSocketAddress> address =
-          books.getOrDefault(group, List.of()).stream()
-              .flatMap(book -> book.find(member).stream())
-              .findFirst();
+          books().flatMap(book -> book.find(member).stream()).findFirst();
       if (address.isEmpty()) {
         told.onError(Status.UNAVAILABLE.withDescription("no address of manager " + member));
         return;

@@ -112,7 +112,7 @@ final class RaftNode implements AutoCloseable {
     if (options.transport() instanceof RaftTransport.Tcp tcp) {
       BindCheck.check(tcp.bind());
       TransportInitializer.run();
-      companions = MemberResolver.use(options.group().toString(), tcp.addresses());
+      companions = MemberResolver.use(options.group().toString(), options.id(), tcp.addresses());
     }
     RaftProperties properties = RatisSettings.properties(options);
     LeaderWatch watch = new LeaderWatch();
@@ -133,6 +133,9 @@ final class RaftNode implements AutoCloseable {
               .setThreadGroup(new ThreadGroup("swarm-raft-" + options.id()))
               .build();
       server = built;
+      if (options.transport() instanceof RaftTransport.Tcp tcp) {
+        introduce(tcp.addresses(), built.getServerRpc());
+      }
       built.start();
       Division own = Division.of(built.getDivision(group));
       quorum =
@@ -162,6 +165,16 @@ final class RaftNode implements AutoCloseable {
       close();
       throw RaftFailures.ofStart(options, failed);
     }
+  }
+
+  /**
+   * A transport keeps the first address that it is given for a member; this one names the caller.
+   */
+  private void introduce(AddressBook book, RaftPeer.Add transport) {
+    Runnable add =
+        () -> transport.addRaftPeers(book.all().keySet().stream().map(this::peer).toList());
+    closeFirst(book.onChange(add));
+    add.run();
   }
 
   /** Refuses a directory that is not this member's or not whole, before anything is changed. */
@@ -198,7 +211,7 @@ final class RaftNode implements AutoCloseable {
   private RaftPeer peer(String id) {
     return RaftPeer.newBuilder()
         .setId(id)
-        .setAddress(MemberResolver.target(options.group().toString(), id))
+        .setAddress(MemberResolver.target(options.group().toString(), id, options.id()))
         .build();
   }
 

@@ -87,6 +87,22 @@ class TcpTest {
   }
 
   @Test
+  void managersThatShareAJvmEachCallByTheirOwnBook() throws Exception {
+    RaftOptions first = at(freeAddress(), "a", "a", "b");
+    RaftOptions second = at(freeAddress(), "b", "a", "b");
+    books.get("a").put("a", freeAddress());
+    books.get("b").put("b", freeAddress());
+    group.start(first);
+    group.start(second);
+
+    group.awaitLeader().writeAndAwait("web");
+
+    for (TestManager manager : group.all()) {
+      assertThat(manager.log.barrier()).succeedsWithin(Duration.ofSeconds(60));
+    }
+  }
+
+  @Test
   void onlyALeaderIsConfirmedAndOnlyByTheAnswersOfAMajority() throws Exception {
     group.timing(new RaftTiming(Duration.ofSeconds(10), Duration.ofMillis(50)));
     found("a");

@@ -323,7 +323,7 @@ public final class ManagerGroup {
     Suggestion other = suggested.get(id);
     if (other == null || other.address().equals(there) || time.now().isAfter(other.until())) {
       suggested.remove(id);
-      if (!there.equals(own)) {
+      if (!there.equals(own) && !id.equals(log.id())) {
         addresses.put(id, there.unresolved());
       }
     }
