@@ -475,7 +475,7 @@ class IntrudersTest {
                       .call(HostPort.parse(manager.address()), NodeProtocol.RENEW, renewal(), CALL)
                       .toCompletableFuture()
                       .join())
-          .hasMessageContaining("this swarm speaks 3-3, the caller " + spoken);
+          .hasMessageContaining("this swarm speaks 4-4, the caller " + spoken);
     }
   }
 
