@@ -8,7 +8,11 @@ import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.engine.ClientCertificates;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.JobRun;
+import io.swarm4j.model.Node;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -32,11 +36,9 @@ class ReleasedClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration FAILOVER = Duration.ofSeconds(20);
   private static final List<String> NAMES = List.of("a", "b", "c");
+  private static final List<Integer> KEPT_PORTS = List.of(23810, 23820, 23830);
 
-  /** The replicated state has these; they are below the ports that systems give out. */
-  private static final List<String> ADDRESSES =
-      List.of("127.0.0.1:23810", "127.0.0.1:23820", "127.0.0.1:23830");
-
+  private final List<String> addresses = TestCluster.freeAddresses(NAMES.size());
   private final List<SwarmNode> members = new ArrayList<>();
   private final Map<String, CompletableFuture<Long>> firstTokens = new ConcurrentHashMap<>();
   @TempDir Path directory;
@@ -51,11 +53,13 @@ class ReleasedClusterTest {
   void theMembersContinueWithAllThatTheyHad() throws Exception {
     expected = Released.expected(new Released("0.3.0").unpack("cluster", directory));
     for (String name : NAMES) {
+      moveToFreePorts(directory.resolve(name));
       members.add(start(name));
     }
     for (SwarmNode member : members) {
       member.whenMember().toCompletableFuture().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
+    members.forEach(this::awaitNewAddresses);
     Swarm swarm = members.get(1).swarm();
 
     assertThat(swarm.jobs().call("greet", Map.of("name", "Ann"), TIMEOUT))
@@ -82,8 +86,38 @@ class ReleasedClusterTest {
     for (String holder : List.of("billing", "orders-0-of-3", "orders-1-of-3", "orders-2-of-3")) {
       assertThat(firstToken(holder).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
           .as("the token of " + holder)
-          .isGreaterThanOrEqualTo(Long.parseLong(expected.getProperty("token." + holder)));
+          .isGreaterThan(Long.parseLong(expected.getProperty("token." + holder)));
     }
+  }
+
+  /** Each member has the port of the list, and the next one for Raft. */
+  private void moveToFreePorts(Path member) throws IOException {
+    for (String name : List.of("cluster.properties", "node.properties", "places.properties")) {
+      String text = Files.readString(member.resolve(name));
+      for (int i = 0; i < NAMES.size(); i++) {
+        int port = Integer.parseInt(addresses.get(i).split(":")[1]);
+        text = text.replace(":" + KEPT_PORTS.get(i), ":" + port);
+        text = text.replace(":" + (KEPT_PORTS.get(i) + 1), ":" + (port + 1));
+      }
+      Files.writeString(member.resolve(name), text);
+    }
+  }
+
+  /** The state has the kept addresses until the members have found each other. */
+  private void awaitNewAddresses(SwarmNode member) {
+    boolean moved =
+        member
+            .swarm()
+            .await(
+                view ->
+                    view.nodes().stream()
+                            .filter(node -> addresses.contains(node.manager().address()))
+                            .count()
+                        == NAMES.size(),
+                TIMEOUT);
+    assertThat(moved)
+        .as(() -> "" + member.swarm().knownView().nodes().stream().map(Node::manager).toList())
+        .isTrue();
   }
 
   private SwarmNode start(String name) {
@@ -113,8 +147,8 @@ class ReleasedClusterTest {
             .build();
     return SwarmNode.builder(directory.resolve(name))
         .hostname(name)
-        .listen(ADDRESSES.get(NAMES.indexOf(name)))
-        .members(ADDRESSES)
+        .listen(addresses.get(NAMES.indexOf(name)))
+        .members(addresses)
         .secret("the secret of the kept cluster")
         .failover(FAILOVER)
         .cluster(ClusterSpec.DEFAULT.withCertificateExpiry(Duration.ofDays(3650)))
