@@ -49,7 +49,9 @@ final class ClusterRun implements AutoCloseable {
     REMOVAL,
     CLOCK_BACK,
     CLOCK_AHEAD,
-    OTHER_FAILOVER
+    OTHER_FAILOVER,
+    OTHER_SECRET,
+    OTHER_LIST
   }
 
   ClusterRun(Path directory, long seed, Duration failover, Consumer<String> log) {
@@ -227,6 +229,8 @@ final class ClusterRun implements AutoCloseable {
       case CLOCK_BACK -> clock.require("clock " + CLOCK_STEP.negated());
       case CLOCK_AHEAD -> clock.require("clock " + CLOCK_STEP);
       case OTHER_FAILOVER -> cluster.changeFailover(member);
+      case OTHER_SECRET -> cluster.changeSecret(member);
+      case OTHER_LIST -> cluster.changeList(member);
     }
   }
 
@@ -244,7 +248,13 @@ final class ClusterRun implements AutoCloseable {
         cluster.process(member).require("clock " + Duration.ZERO);
         beside(member).require("clock " + Duration.ZERO);
       }
-      case OTHER_FAILOVER -> cluster.restart(member);
+      case OTHER_FAILOVER, OTHER_SECRET -> cluster.restart(member);
+      case OTHER_LIST -> {
+        cluster.restart(member);
+        Thread.sleep(failover.toMillis()); // not until it is healthy: one of its list is missing
+        cluster.changeList(member);
+        cluster.restart(member);
+      }
     }
   }
 

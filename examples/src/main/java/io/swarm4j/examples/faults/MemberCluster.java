@@ -30,6 +30,7 @@ public final class MemberCluster implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private static final int LOOK_MILLIS = 20;
+  private static final String SECRET = "the secret of a cluster on this machine";
 
   private final Path directory;
   private final Duration failover;
@@ -39,6 +40,8 @@ public final class MemberCluster implements AutoCloseable {
   private final int[] versions = {1, 1, 1};
   private final int[] copies = {0, 0, 0};
   private final Duration[] extraFailover = {Duration.ZERO, Duration.ZERO, Duration.ZERO};
+  private final boolean[] newSecret = new boolean[MEMBERS];
+  private final boolean[] longerList = new boolean[MEMBERS];
   private final FencedResource resource;
 
   /**
@@ -61,12 +64,14 @@ public final class MemberCluster implements AutoCloseable {
 
   void start(@Nullable Switchboard network) throws IOException, InterruptedException {
     int port = network == null ? freePorts() : 0;
-    for (int number = 1; number <= MEMBERS; number++) {
+    for (int number = 1; number <= MEMBERS + 1; number++) { // the last never starts
       String address =
           network == null
               ? "127.0.0.1:" + (port + 2 * (number - 1))
               : network.address(number) + ":2377";
       addresses.add(address);
+    }
+    for (int number = 1; number <= MEMBERS; number++) {
       members.add(newProcess(number, network));
     }
     for (int number = 1; number <= MEMBERS; number++) {
@@ -120,6 +125,16 @@ public final class MemberCluster implements AutoCloseable {
     extraFailover[number - 1] = Duration.ofSeconds(1).minus(extraFailover[number - 1]);
   }
 
+  /** From its next start on, a member has a new secret and accepts the first, or has that again. */
+  void changeSecret(int number) {
+    newSecret[number - 1] ^= true;
+  }
+
+  /** From its next start on, a member's list has a fourth address, or no more. */
+  void changeList(int number) {
+    longerList[number - 1] ^= true;
+  }
+
   /** The failover time that the cluster has by the settings of its members. */
   Duration longestFailover() {
     return failover.plus(Collections.max(List.of(extraFailover)));
@@ -129,7 +144,7 @@ public final class MemberCluster implements AutoCloseable {
   private static int freePorts() {
     while (true) {
       int first = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-      if (IntStream.range(first, first + 2 * MEMBERS).allMatch(MemberCluster::isFree)) {
+      if (IntStream.range(first, first + 2 * (MEMBERS + 1)).allMatch(MemberCluster::isFree)) {
         return first;
       }
     }
@@ -165,10 +180,11 @@ public final class MemberCluster implements AutoCloseable {
     Files.createDirectories(folder(number));
     process(number)
         .restart(
-            String.join(",", addresses),
+            String.join(",", longerList[number - 1] ? addresses : addresses.subList(0, MEMBERS)),
             failover.plus(extraFailover[number - 1]).toString(),
             versions[number - 1] + ".0",
-            String.valueOf(period));
+            String.valueOf(period),
+            newSecret[number - 1] ? "after " + SECRET + "," + SECRET : SECRET);
   }
 
   /** From its next start on, a member has the version after that of the oldest one. */

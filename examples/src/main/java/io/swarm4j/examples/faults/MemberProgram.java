@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
@@ -33,17 +34,19 @@ final class MemberProgram {
 
   /**
    * Takes a directory, a host name, an address to listen on, the members, the failover time, the
-   * application's version, and the seconds between two scheduled runs; 0 for idle workers.
+   * application's version, the seconds between two scheduled runs (0 for idle workers), and the
+   * secret, followed by those that are accepted.
    */
   public static void main(String[] args) throws IOException {
     SteppingTime time = new SteppingTime();
+    String[] secrets = args[7].split(",");
     SwarmNode node =
         SwarmNode.builder(Path.of(args[0]))
             .time(time)
             .hostname(args[1])
             .listen(args[2])
             .members(List.of(args[3].split(",")))
-            .secret("the secret of a cluster on this machine")
+            .secret(secrets[0], Arrays.copyOfRange(secrets, 1, secrets.length))
             .failover(Duration.parse(args[4]))
             .declare(workers(args[5], Long.parseLong(args[6])))
             .start();
