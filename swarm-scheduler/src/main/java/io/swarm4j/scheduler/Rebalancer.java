@@ -83,6 +83,7 @@ public final class Rebalancer implements Reconciler {
     arriving.clear();
     settled.clear();
     active = false;
+    waits = false;
   }
 
   @Override
@@ -106,6 +107,7 @@ public final class Rebalancer implements Reconciler {
         failure = failure == null && isMoved ? failureOf(change, task, tx) : failure;
       }
     }
+    waits &= changes.stream().noneMatch(change -> change.latest() instanceof Service);
     boolean dropped = leaving.removeIf(id -> cameToNothing(tx, id));
     if (failure != null) {
       tx.put(
@@ -120,10 +122,7 @@ public final class Rebalancer implements Reconciler {
   }
 
   private boolean isDue(List<Change> changes, boolean dropped) {
-    return leaving.isEmpty()
-        && arriving.isEmpty()
-        && (dropped
-            || changes.stream().anyMatch(change -> !waits || change.latest() instanceof Service));
+    return leaving.isEmpty() && arriving.isEmpty() && (dropped || (!waits && !changes.isEmpty()));
   }
 
   /** Whether a task stays although it was told to move: something else was decided meanwhile. */
