@@ -128,6 +128,7 @@ public final class OutdatedTasks {
   private static boolean isOneTooMany(State state, Service service, Task task, Node node) {
     int limit = service.spec().task().placement().maxReplicasPerNode();
     return limit > 0
+        && !task.state().isTerminal()
         && state.tasksOn(node.id()).stream()
                 .filter(other -> other.serviceId().equals(service.id()) && other.isDesiredAlive())
                 .filter(other -> !other.state().isBefore(TaskState.ASSIGNED))

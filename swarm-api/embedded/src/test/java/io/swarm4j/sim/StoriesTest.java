@@ -72,6 +72,8 @@ class StoriesTest {
     "update-leader-loss, 186, a new leader began with more slots than may be in work at a time",
     "contention, 2031, an update still waited for a volume that was no longer required",
     "operations, 6021, tasks that had failed long before completed a rollback",
+    "forwarded-operations, 8160, a task that had ended was one too many on its node",
+    "fences, 8371, a rebalancing waited for a roll-out of an earlier time as leader",
     "role-changes, 21, a manager came back into the group while it was demoted",
     "operations, 455, tasks that had completed before a rollback completed it",
     "contention, 595, a limit for each node was held against a task of an earlier spec",
