@@ -1,7 +1,6 @@
 package io.swarm4j.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.ClusterSpec;
@@ -9,7 +8,6 @@ import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,7 +15,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
@@ -82,7 +79,7 @@ class LeaderChangesTest {
       assertThat(echoes(kept)).isTrue();
 
       do {
-        giveUpLeadership(first);
+        first.member().manager().giveUpLeadership();
       } while (!isReplaced(first, others.get(0)));
 
       assertThat(echoes(kept)).as("a connection from before").isTrue();
@@ -100,14 +97,6 @@ class LeaderChangesTest {
     return seenBy
         .swarm()
         .await(view -> !view.node(manager.id()).manager().leader(), Duration.ofSeconds(5));
-  }
-
-  /** By a change that is too large for the log. */
-  private static void giveUpLeadership(SwarmNode leader) {
-    ServiceSpec large =
-        ServiceSpec.of("large", "echo").withLabels(Map.of("x", "x".repeat(9 << 20)));
-    assertThatThrownBy(() -> leader.swarm().services().create(large))
-        .isInstanceOf(UnavailableException.class);
   }
 
   private static boolean echoes(Socket socket) throws IOException {

@@ -459,8 +459,13 @@ public final class ManagerPart implements AutoCloseable {
     if (manager.isLeading()
         && view().revision() > 0
         && view().cluster().spec().failover() != null) {
-      group.handOver(view());
+      giveUpLeadership();
     }
+  }
+
+  /** Tries once to have another manager lead. Blocks for a second at most. */
+  public void giveUpLeadership() {
+    group.handOver(view());
   }
 
   private void learnPeer(Node node) {
