@@ -45,7 +45,7 @@ class SizeLimitsTest {
   }
 
   @Test
-  void parametersCountForTheirRunAndTheirTransaction() {
+  void parametersCountForTheLimitOfATransactionOnly() {
     try (Swarm swarm = Swarm.builder().network(false).image("app", task -> {}).start()) {
       for (String name : List.of("a", "b")) {
         swarm
@@ -58,9 +58,6 @@ class SizeLimitsTest {
       }
       Map<String, String> half = Map.of("P", "x".repeat(MIB / 2));
 
-      assertThatThrownBy(() -> swarm.jobs().run("a", Map.of("P", "x".repeat(MIB))))
-          .isInstanceOf(InvalidSpecException.class)
-          .hasMessageContainingAll((MIB + 1) + " bytes", "at most " + MIB);
       assertThatThrownBy(
               () ->
                   swarm.transact(
@@ -72,7 +69,7 @@ class SizeLimitsTest {
           .isInstanceOf(InvalidSpecException.class)
           .hasMessageContaining("at most " + MIB);
 
-      assertThat(swarm.jobs().run("a", Map.of("P", "x".repeat(MIB - 1))).iteration()).isOne();
+      assertThat(swarm.jobs().run("a", Map.of("P", "x".repeat(2 * MIB))).iteration()).isOne();
     }
   }
 }

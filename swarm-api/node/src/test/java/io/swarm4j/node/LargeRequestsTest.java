@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import java.nio.file.Path;
 import java.util.List;
@@ -31,6 +33,15 @@ class LargeRequestsTest {
     try (TestCluster cluster = new TestCluster(root, 3)) {
       List<SwarmNode> members = cluster.startAll();
       ServiceSpec huge = TestNodes.idle("huge", 0).withLabels(labels(9));
+      members
+          .get(0)
+          .swarm()
+          .services()
+          .create(
+              TestNodes.idle("job", 0)
+                  .withMode(new ServiceMode.ReplicatedJob(1, 1))
+                  .withJob(
+                      JobPolicy.builder().onRequest(true).parameters(Map.of("notes", "")).build()));
       for (int i = 0; i < members.size(); i++) {
         Swarm swarm = members.get(i).swarm();
         var before = swarm.services().createAsync(TestNodes.idle("before" + i, 0));
@@ -40,6 +51,8 @@ class LargeRequestsTest {
         assertThatThrownBy(
                 () -> swarm.networks().create(NetworkSpec.overlay("n").withLabels(labels(9))))
             .isInstanceOf(InvalidSpecException.class);
+        assertThatThrownBy(() -> swarm.jobs().run("job", labels(9)))
+            .hasMessageContainingAll("request.size", "at most");
         before.toCompletableFuture().join();
       }
 
@@ -49,7 +62,7 @@ class LargeRequestsTest {
           .map(spec -> swarm.services().createAsync(spec).toCompletableFuture())
           .toList()
           .forEach(CompletableFuture::join);
-      assertThat(swarm.services().list()).hasSize(6);
+      assertThat(swarm.services().list()).hasSize(7);
     }
   }
 }

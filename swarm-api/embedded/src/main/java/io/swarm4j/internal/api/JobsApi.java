@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Jobs} as transactions on the leader. */
 public record JobsApi(Host host) implements Jobs {
 
-  /** The service keeps the parameters of its last runs, and is written whole with each change. */
-  private static final int MAX_PARAMETER_BYTES = 1 << 20;
-
   @Override
   public JobRun run(String job, Map<String, String> parameters) {
     return host.join(runAsync(job, parameters));
@@ -61,14 +58,6 @@ public record JobsApi(Host host) implements Jobs {
 
   static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
     check(service, parameters);
-    int bytes = size(parameters);
-    Check.of("run")
-        .that(
-            bytes <= MAX_PARAMETER_BYTES,
-            "parameters",
-            bytes + " bytes",
-            "at most " + MAX_PARAMETER_BYTES + " bytes; pass the name of a place that has the data")
-        .orThrow();
     if (!JobWrites.mayStart(service)) {
       int allowed = service.spec().effectiveJob().concurrentRuns();
       throw new ConflictException(
