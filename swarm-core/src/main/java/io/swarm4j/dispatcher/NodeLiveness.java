@@ -271,17 +271,15 @@ final class NodeLiveness {
 
   /**
    * Tasks of a node that stays down are orphaned after a day, so that they do not hold their slot's
-   * history for ever.
+   * history for ever. Each leader counts anew, because it cannot trust the clock of the former.
    */
   private void giveUpLater(Node node) {
     Control present = control;
     if (present == null) {
       return;
     }
-    Duration since = Duration.between(node.status().since(), present.now());
-    Duration wait = store.view().cluster().spec().orphanAfter().minus(since);
     present.after(
-        wait,
+        store.view().cluster().spec().orphanAfter(),
         tx -> {
           Node then = tx.node(node.id());
           if (then != null

@@ -6,6 +6,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
@@ -32,7 +33,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ public final class DeclaredServices implements Reconciler {
 
   private Map<Payload, Optional<Declaration>> decoded = Map.of();
   private Map<String, String> refusals = Map.of();
-  private @Nullable Timer expiry;
+  private Map<NodeId, Absence> absences = new HashMap<>();
 
   /** Whether there are workers or declarations; without them, changes of nodes cost nothing. */
   private boolean inUse;
@@ -135,7 +135,7 @@ public final class DeclaredServices implements Reconciler {
   private Map<String, Candidates> declarations(Transaction tx) {
     Map<String, Candidates> declared = new TreeMap<>();
     Map<Payload, Optional<Declaration>> known = new HashMap<>();
-    Instant firstExpiry = Instant.MAX;
+    Map<NodeId, Absence> absent = new HashMap<>();
     Set<Payload> ofManagers = new HashSet<>();
     for (Node node : tx.nodes()) {
       if (node.role() == Node.NodeRole.MANAGER || Seats.isReplaced(tx, node.id())) {
@@ -146,11 +146,14 @@ public final class DeclaredServices implements Reconciler {
       List<Payload> own =
           node.description().declared().stream().filter(ofManagers::contains).toList();
       if (!own.isEmpty() && node.status().state() == NodeState.DOWN) {
-        Instant expires = node.status().since().plus(tx.cluster().spec().orphanAfter());
-        if (!expires.isAfter(tx.now())) {
+        Absence absence = absences.remove(node.id());
+        if (absence == null || !absence.since.equals(node.status().since())) {
+          absence = new Absence(node.status().since(), tx.cluster().spec().orphanAfter());
+        }
+        absent.put(node.id(), absence);
+        if (absence.expired) {
           continue;
         }
-        firstExpiry = expires.isBefore(firstExpiry) ? expires : firstExpiry;
       }
       for (Payload encoded : own) {
         known
@@ -162,14 +165,26 @@ public final class DeclaredServices implements Reconciler {
       }
     }
     decoded = known;
-    if (expiry != null) {
-      expiry.cancel();
-    }
-    expiry =
-        firstExpiry.equals(Instant.MAX)
-            ? null
-            : control.after(Duration.between(tx.now(), firstExpiry), this::look);
+    absences.values().forEach(ended -> ended.timer.cancel());
+    absences = absent;
     return declared;
+  }
+
+  /** A node is down, as counted by this leader. */
+  private final class Absence {
+    private final Instant since;
+    private final Timer timer;
+    private boolean expired;
+
+    Absence(Instant since, Duration limit) {
+      this.since = since;
+      this.timer = control.after(limit, this::expire);
+    }
+
+    private void expire(Transaction tx) {
+      expired = true;
+      look(tx);
+    }
   }
 
   private static Optional<Declaration> read(Payload encoded) {
@@ -223,7 +238,7 @@ public final class DeclaredServices implements Reconciler {
   public void end() {
     decoded = Map.of();
     refusals = Map.of();
-    expiry = null;
+    absences.clear();
     inUse = false;
   }
 }
