@@ -149,10 +149,7 @@ public final class Agent implements AutoCloseable {
             loop.execute(
                 () -> {
                   if (failure != null) {
-                    LOG.warn(
-                        "node {}: leftovers of an earlier run could not be looked up",
-                        node,
-                        failure);
+                    LOG.warn("node {} cannot list its earlier containers", node, failure);
                   } else {
                     containers.forEach(
                         container ->
@@ -261,8 +258,30 @@ public final class Agent implements AutoCloseable {
     }
 
     @Override
-    public void assigned(ToNode.Assignments assignments) {
-      Agent.this.assigned(assignments);
+    public void assigned(ToNode.Assignments message) {
+      if (message.complete()) {
+        removeAllBut(message.updates());
+      }
+      for (Assignment assignment : message.updates()) {
+        networks.put(assignment.task().id(), assignment.networks());
+        TaskRun run = runs.get(assignment.task().id());
+        if (run == null && !assignment.task().state().isTerminal()) {
+          run = new TaskRun(Agent.this, loop, assignment.task().id());
+          runs.put(run.id(), run);
+          if (!assignment.task().state().isBefore(TaskState.STARTING)) {
+            run.mourn(assignment);
+          }
+        }
+        if (run != null) {
+          run.update(assignment);
+          fencing.assigned(run);
+        }
+        listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
+      }
+      message.removals().forEach(Agent.this::remove);
+      if (message.complete()) {
+        listener.inReach(true);
+      }
     }
 
     @Override
@@ -277,60 +296,30 @@ public final class Agent implements AutoCloseable {
       Objects.requireNonNull(streams).hear(part.stream(), part.part());
     }
 
+    /**
+     * Ends all tasks gracefully. The agent keeps asking all the same: a deposed leader may not know
+     * a node that has just joined.
+     */
     @Override
     public void expelled() {
-      expel();
+      if (expelled && runs.isEmpty()) {
+        return;
+      }
+      LOG.warn("node {} was removed from the swarm, and stops its tasks", node);
+      expelled = true;
+      List<TaskRun> all = List.copyOf(runs.values());
+      runs.clear();
+      reporter.forgetAll();
+      removeAllBut(List.of());
+      listener.expelled(
+          CompletableFuture.allOf(
+              all.stream().map(shutdown::expel).toArray(CompletableFuture[]::new)));
     }
-  }
-
-  /**
-   * Ends all tasks in good order. The agent keeps asking all the same: a deposed leader may not
-   * know a node that has just joined.
-   */
-  private void expel() {
-    if (expelled && runs.isEmpty()) {
-      return;
-    }
-    LOG.warn("node {} was removed from the swarm, and stops its tasks", node);
-    expelled = true;
-    List<TaskRun> all = List.copyOf(runs.values());
-    runs.clear();
-    reporter.forgetAll();
-    removeAllBut(List.of());
-    listener.expelled(
-        CompletableFuture.allOf(
-            all.stream().map(shutdown::expel).toArray(CompletableFuture[]::new)));
   }
 
   /** Whether the leader has last said that this node is no member. Any thread. */
   public boolean isRemoved() {
     return expelled;
-  }
-
-  private void assigned(ToNode.Assignments message) {
-    if (message.complete()) {
-      removeAllBut(message.updates());
-    }
-    for (Assignment assignment : message.updates()) {
-      networks.put(assignment.task().id(), assignment.networks());
-      TaskRun run = runs.get(assignment.task().id());
-      if (run == null && !assignment.task().state().isTerminal()) {
-        run = new TaskRun(this, loop, assignment.task().id());
-        runs.put(run.id(), run);
-        if (!assignment.task().state().isBefore(TaskState.STARTING)) {
-          run.mourn(assignment);
-        }
-      }
-      if (run != null) {
-        run.update(assignment);
-        fencing.assigned(run);
-      }
-      listener.assigned(assignment, run == null ? assignment.task().status() : run.status());
-    }
-    message.removals().forEach(this::remove);
-    if (message.complete()) {
-      listener.inReach(true);
-    }
   }
 
   private void removeAllBut(List<Assignment> assignments) {
