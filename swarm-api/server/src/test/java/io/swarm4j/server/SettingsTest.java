@@ -126,6 +126,32 @@ class SettingsTest {
             });
   }
 
+  @Test
+  void aNodeWithTheIdOfItsClusterInItsFileFoundsNoOther() throws Exception {
+    String address = TestCluster.freeAddresses(1).get(0);
+    Path secret = Files.writeString(folder.resolve("secret"), "0123456789abcdef0123\n");
+    String id = "1pv6kaicd5kcxrv2n8zbrt4wq";
+    Path file =
+        file(
+            String.join(
+                "\n",
+                "members = " + address,
+                "cluster-id = " + id,
+                "cluster-secret = @" + secret,
+                "listen = " + address,
+                "runtime = in-jvm",
+                "data = " + folder.resolve("state")));
+    CommandLine line = NodeCommand.line(JvmImages.NONE, Map.of());
+    line.parseArgs("--config", file.toString());
+
+    line.<NodeCommand>getCommand()
+        .run(
+            (node, signal) -> {
+              TestCluster.await(() -> node.troubles().toString().contains(id), node::troubles);
+              assertThat(node.whenMember().toCompletableFuture()).isNotDone();
+            });
+  }
+
   private static Path data(Path file) {
     return parse(Map.of(), "--config", file.toString()).matchedOptionValue("--data", Path.of(""));
   }
