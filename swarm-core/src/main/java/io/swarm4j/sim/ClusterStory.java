@@ -5,11 +5,13 @@ import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
  * Three copies of an application form a cluster and run its workers, while they are killed, paused,
- * cut off and upgraded, and lose their disks: densely while they meet, and then now and again.
+ * cut off, reconfigured and upgraded, and lose their disks: densely while they meet, and then now
+ * and again.
  */
 final class ClusterStory extends Story {
   private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
@@ -76,6 +78,9 @@ final class ClusterStory extends Story {
   private void fault(Duration longest) {
     String member = any(MEMBERS);
     Duration end = at.plus(chance.between(Duration.ZERO, longest));
+    if (chance.withProbability(0.25)) {
+      reconfigure(any(MEMBERS), end);
+    }
     switch (chance.nextInt(9)) {
       case 0 -> outage(member, end, "kill", all -> all.kill(member, false));
       case 1 -> outage(member, end, "power off", all -> all.kill(member, true));
@@ -102,6 +107,20 @@ final class ClusterStory extends Story {
         }
       }
     }
+  }
+
+  /** During a fault, an operator restarts a member with another list or secret, and undoes that. */
+  private void reconfigure(String member, Duration end) {
+    boolean list = chance.withProbability(0.5);
+    BiConsumer<SimulatedMembers, Boolean> change =
+        list ? (all, on) -> all.changeList(member, on) : (all, on) -> all.changeSecret(member, on);
+    plan.during(
+        chance.between(at, end),
+        end.plusSeconds(2),
+        InjectedFault.of(
+            "give " + member + " another " + (list ? "list" : "secret"),
+            c -> change.accept(c.members(), true),
+            c -> change.accept(c.members(), false)));
   }
 
   private void upgrade(Duration when, String member, int release) {

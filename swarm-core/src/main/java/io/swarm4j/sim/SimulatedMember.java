@@ -1,6 +1,7 @@
 package io.swarm4j.sim;
 
 import io.swarm4j.formation.internal.Formation;
+import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.formation.internal.Seats;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.formation.internal.Standing.Activity;
@@ -37,6 +38,12 @@ final class SimulatedMember implements Formation.Member {
   /** The cluster id that it starts with; empty for none. */
   String requiredSwarm = "";
 
+  /** The list that it starts with, if that is not the list of all others. */
+  @Nullable MemberList otherList;
+
+  /** Whether it starts with a secret that the others do not accept. */
+  boolean otherSecret;
+
   /** What outlives the process. */
   record Disk(Phase phase, @Nullable FormingSwarm swarm, @Nullable NodeId identity) {
     static final Disk EMPTY = new Disk(Phase.EMPTY, null, null);
@@ -54,6 +61,10 @@ final class SimulatedMember implements Formation.Member {
 
   String name() {
     return machine.name;
+  }
+
+  MemberList list() {
+    return otherList == null ? all.list : otherList;
   }
 
   Disk disk() {
@@ -131,7 +142,7 @@ final class SimulatedMember implements Formation.Member {
   @Override
   public Standing standing() {
     String swarm = disk.swarm() == null ? "" : disk.swarm().id;
-    return new Standing(instance, all.list, disk.phase(), swarm, activity(), false);
+    return new Standing(instance, list(), disk.phase(), swarm, activity(), false);
   }
 
   private Activity activity() {
@@ -160,9 +171,9 @@ final class SimulatedMember implements Formation.Member {
   public boolean seesAllMembers() {
     FormingSwarm swarm = Objects.requireNonNull(disk.swarm());
     if (all.hasEngine(swarm)) {
-      return machine.manager != null && Seats.areTaken(machine.manager.store().view(), all.list);
+      return machine.manager != null && Seats.areTaken(machine.manager.store().view(), list());
     }
-    return activity() != Activity.LEADERLESS && swarm.size() >= all.list.size();
+    return activity() != Activity.LEADERLESS && swarm.size() >= list().size();
   }
 
   @Override
@@ -191,6 +202,12 @@ final class SimulatedMember implements Formation.Member {
     Loop own = Objects.requireNonNull(loop);
     long caller = instance;
     SimulatedMember other = all.at(address);
+    if (other == null || other.otherSecret != otherSecret) {
+      return later(
+          () -> {
+            throw new UnavailableException("no member answers at " + address);
+          });
+    }
     SimulatedNetwork.Channel back = cluster.network().channel(other.name(), name());
     CompletableFuture<T> answer = new CompletableFuture<>();
     Function<String, Runnable> fail =

@@ -60,18 +60,18 @@ final class SimulatedMembers {
     return Objects.requireNonNull(members.get(name), name);
   }
 
-  SimulatedMember at(String address) {
+  @Nullable SimulatedMember at(String address) {
     return Stream.concat(members.values().stream(), copies.stream())
         .filter(each -> each.machine.address.equals(address))
         .findFirst()
-        .orElseThrow();
+        .orElse(null);
   }
 
   /** Where the configured names lead for a member. */
   List<String> addressesFor(SimulatedMember member) {
     return copies.contains(member)
         ? copies.stream().map(each -> each.machine.address).toList()
-        : list.entries();
+        : member.list().entries();
   }
 
   WorkerWatch workers() {
@@ -148,6 +148,20 @@ final class SimulatedMembers {
     } else {
       restart.run();
     }
+  }
+
+  /** Restarts a member with one more address in its list, at which nothing runs, or without it. */
+  void changeList(String name, boolean longer) {
+    List<String> entries = new ArrayList<>(list.entries());
+    entries.add("10.253.1.1");
+    named(name).otherList = longer ? MemberList.of(entries) : null;
+    upgrade(name, named(name).release);
+  }
+
+  /** Restarts a member with a secret of its own, or with the common one. */
+  void changeSecret(String name, boolean own) {
+    named(name).otherSecret = own;
+    upgrade(name, named(name).release);
   }
 
   /** Kills a member and empties its disk, unless that would cost a complete swarm its quorum. */
@@ -303,7 +317,11 @@ final class SimulatedMembers {
             tx ->
                 Optional.ofNullable(
                     Seats.claim(
-                        tx, list, machine.address, machine.name, spec -> node(tx, machine, spec))))
+                        tx,
+                        leader.list(),
+                        machine.address,
+                        machine.name,
+                        spec -> node(tx, machine, spec))))
         .thenApply(node -> new Disk(Phase.ENTERING, swarm, node.orElseThrow().id()));
   }
 
