@@ -1,6 +1,7 @@
 package io.swarm4j.dispatcher;
 
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
@@ -8,6 +9,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
@@ -76,6 +78,14 @@ final class AssignmentRouter {
         removed.accept(node.id());
       } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
         refresh(commit.after(), change.latest().scope(), news.which(), touched);
+      } else if (change.before() instanceof Cluster before
+          && change.after() instanceof Cluster after
+          && FormerLeases.of(before).recovered()
+          && !FormerLeases.of(after).recovered()) {
+        commit.before().tasks().stream()
+            .filter(task -> Leases.awaitsLostLeases(commit.before(), task))
+            .filter(task -> !task.state().isBefore(TaskState.ASSIGNED))
+            .forEach(task -> resend(task.id()));
       }
     }
     touched.forEach(Session::flush);
@@ -101,7 +111,7 @@ final class AssignmentRouter {
   /** The one place where assignments are made, so that every fenced task passes its lease. */
   private Assignment assignment(Session session, View view, Task task) {
     return AssignmentSource.of(
-        view, view.specOf(task).isFenced() ? leases.present(session, task) : task);
+        view, view.specOf(task).isFenced() ? leases.present(session, view, task) : task);
   }
 
   private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {

@@ -3,8 +3,11 @@ package io.swarm4j.dispatcher;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.DisconnectPolicy.Fence;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.model.internal.FormerLeases;
+import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
@@ -15,22 +18,27 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Keeps leases long after the heartbeat period or the failover time was shortened: a node that has
- * not heard of the change goes by the former setting. For use on the manager's loop only.
+ * Waits out the leases that the current state does not account for. For use on the manager's loop
+ * only.
  *
- * <p>The next leader reads the remaining time as the distance from the cluster's last update to
- * {@link Cluster#longerBeatsUntil}. One clock has stamped both, at one moment.
+ * <p>After the heartbeat period or the failover time was shortened, a node that has not heard of
+ * the change goes by the former setting, so leases stay long. After a recovery, a node may hold a
+ * task that was lost with the last changes, so no fenced task starts until that must have ended.
+ * {@link FormerLeases} hands both on to the next leader.
  */
 final class FormerTiming {
+  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
+
   /** Heartbeat periods after which a node acts on its silence, with their jitter, and one more. */
   private static final int BEATS = 3;
 
-  private static final Instant SETTLED = Instant.EPOCH;
-
   private final Loop loop;
   private @Nullable MonotonicTime until;
+  private boolean recovered;
   private Timer timer = Timer.NONE;
   private @Nullable Control control;
 
@@ -40,11 +48,16 @@ final class FormerTiming {
 
   void begin(Control newControl, Transaction tx) {
     control = newControl;
-    Cluster cluster = tx.cluster();
-    Instant stored = cluster.longerBeatsUntil();
-    if (stored != null && !stored.equals(SETTLED)) {
-      Duration left = Duration.between(cluster.meta().updatedAt(), stored);
-      lastFor(left.isNegative() ? Duration.ZERO : left);
+    Instant stored = tx.cluster().longerBeatsUntil();
+    if (stored != null && !stored.equals(Instant.EPOCH)) {
+      FormerLeases former = FormerLeases.of(tx.cluster());
+      if (former.recovered()) {
+        recovered = true;
+        LOG.info(
+            "the state was recovered: no fenced task starts for {} s, until lost leases have expired",
+            former.remaining().plus(longestLostLease(tx)).toSeconds());
+      }
+      lastFor(former.remaining());
     }
   }
 
@@ -66,9 +79,10 @@ final class FormerTiming {
     }
     MonotonicTime now = MonotonicTime.now(loop);
     if (until != null && until.isAfter(now)) {
-      Instant stamp = tx.now().plus(now.until(until));
-      if (!stamp.equals(tx.cluster().longerBeatsUntil())) {
-        tx.put(tx.cluster().withLongerBeatsUntil(stamp));
+      Cluster stamped =
+          new FormerLeases(now.until(until), recovered).storeIn(tx.cluster(), tx.now());
+      if (!stamped.equals(tx.cluster())) {
+        tx.put(stamped);
       }
     }
   }
@@ -84,6 +98,9 @@ final class FormerTiming {
   private void settle(Transaction tx) {
     MonotonicTime now = MonotonicTime.now(loop);
     MonotonicTime last = until == null ? now : until;
+    if (recovered) {
+      last = last.plus(longestLostLease(tx));
+    }
     for (Task task : tx.tasks()) {
       last = task.holdsNode() ? extend(last, tx, task) : last;
     }
@@ -92,12 +109,32 @@ final class FormerTiming {
       timer = Objects.requireNonNull(control).after(now.until(last), this::settle);
     } else {
       until = null;
-      tx.put(tx.cluster().withLongerBeatsUntil(SETTLED));
+      recovered = false;
+      tx.put(FormerLeases.NONE.storeIn(tx.cluster(), tx.now()));
     }
+  }
+
+  /**
+   * When a lost task has ended at the latest: its node loses the lease, or renews it at the last
+   * moment and is told to stop the task, with its whole grace period. Without any fenced service,
+   * one may have been lost, too.
+   */
+  private static Duration longestLostLease(State state) {
+    NodeTiming timing = NodeTiming.of(state.cluster().spec());
+    Duration longest = timing.fence(Duration.ZERO, Duration.ZERO);
+    for (Service service : state.services()) {
+      if (service.spec().disconnect() instanceof Fence fence) {
+        Duration grace = service.spec().task().container().effectiveStopGrace();
+        Duration own = timing.fence(fence.after(), grace).plus(grace);
+        longest = own.compareTo(longest) > 0 ? own : longest;
+      }
+    }
+    return longest;
   }
 
   void end() {
     until = null;
+    recovered = false;
     timer.cancel();
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.orchestrator.Control;
@@ -144,7 +145,7 @@ final class Leases {
   }
 
   /** A fenced task as a session may hear of it. */
-  Task present(Session session, Task task) {
+  Task present(Session session, State state, Task task) {
     if (task.state().isTerminal()) {
       return task.isDesiredAlive() ? task.withDesiredState(TaskState.SHUTDOWN) : task;
     }
@@ -154,7 +155,7 @@ final class Leases {
         claim(session, task.id());
       }
       if (lease.holder == session) {
-        return task;
+        return awaitsLostLeases(state, task) ? task.withDesiredState(TaskState.READY) : task;
       }
       if (session.isOfSoleProcess()) {
         // No other process can have it. An agent reports the end of a started task that it does not
@@ -167,6 +168,13 @@ final class Leases {
     }
     return task.withStatus(task.status().withState(TaskState.ORPHANED))
         .withDesiredState(task.isDesiredAlive() ? TaskState.READY : task.desiredState());
+  }
+
+  /** Whether a fenced task must not start yet, because the state was recovered. */
+  static boolean awaitsLostLeases(State state, Task task) {
+    return task.isDesiredAlive()
+        && task.state().isBefore(TaskState.STARTING)
+        && FormerLeases.of(state.cluster()).recovered();
   }
 
   private Duration remaining(State state, Lease lease) {

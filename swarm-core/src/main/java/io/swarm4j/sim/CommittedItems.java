@@ -32,6 +32,15 @@ final class CommittedItems {
     items.add(new Item(term, null));
   }
 
+  /** Forgets all items; replicas continue from that state. */
+  void restore(View state, long term) {
+    first = end();
+    nextFirst = first;
+    items.clear();
+    snapshot = new Snapshot(state, term);
+    nextSnapshot = snapshot;
+  }
+
   /** Number of the next item. */
   long end() {
     return first + items.size();

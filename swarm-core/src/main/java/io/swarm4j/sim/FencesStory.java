@@ -9,6 +9,7 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Every machine holds fenced slots. One after the other has a fault, during which an operator acts:
@@ -27,6 +29,8 @@ final class FencesStory extends Story {
   private static final List<Integer> FAILOVER_SECONDS = List.of(0, 5, 5, 10, 30);
   private static final int FAULTS = 8;
 
+  private final List<View> backups = new ArrayList<>();
+
   private FencesStory(Plan plan, Chance chance) {
     super(plan, chance);
   }
@@ -35,13 +39,14 @@ final class FencesStory extends Story {
     SimulatedImage stubborn = SimulatedImage.builder().ignoresStop(true).build();
     return new Scenario(
         "fences",
-        "operators remove, demote and drain the holders of fenced slots during partitions, pauses,"
-            + " steps of clocks and copies of disks",
+        "operators remove, demote and drain the holders of fenced slots, and restore backups, during"
+            + " partitions, pauses, steps of clocks and copies of disks",
         swarm -> swarm.workers(2).image("stubborn", stubborn),
         (plan, chance) -> new FencesStory(plan, chance).write());
   }
 
   private void write() {
+    plan.at(at, "begin without backups", c -> backups.clear());
     changeFailover(at);
     create(fenced("shards", "stubborn", Duration.ZERO).withReplicas(MACHINES.size()));
     create(fenced("ledger", "web", Duration.ofSeconds(20)).withReplicas(2));
@@ -50,6 +55,7 @@ final class FencesStory extends Story {
       String machine = any(MACHINES);
       Duration length = chance.between(Duration.ZERO, Duration.ofSeconds(any(List.of(4, 15, 70))));
       Duration end = at.plus(length);
+      plan.at(at, "make a backup", c -> backups.add(0, c.view()));
       fault(machine, end);
       act(machine, at.plus(chance.between(Duration.ZERO, length.dividedBy(2))), end);
       at = end.plusSeconds(5);
@@ -90,7 +96,7 @@ final class FencesStory extends Story {
   }
 
   private void act(String machine, Duration when, Duration end) {
-    switch (chance.nextInt(7)) {
+    switch (chance.nextInt(9)) {
       case 0, 1 -> plan.during(when, end.plusSeconds(1), removal(machine));
       case 2 ->
           plan.during(
@@ -105,10 +111,34 @@ final class FencesStory extends Story {
         plan.at(when, "make " + machine + " a " + role, c -> Users.role(c, machine, role));
       }
       case 4 -> changeFailover(when);
+      case 6, 7 -> {
+        int age = chance.nextInt(3);
+        plan.at(when, "restore a backup", c -> restore(c, age));
+      }
       case 5 -> plan.at(when, "depose the leader", SimulatedCluster::deposeLeader);
       default ->
           plan.at(when, "replace all shards", c -> Users.update(c, "shards", FencesStory::forced));
     }
+  }
+
+  /** Takes only a backup since which the nodes and the cluster's settings have not changed. */
+  private void restore(SimulatedCluster cluster, int age) {
+    View now = cluster.view();
+    backups.stream()
+        .limit(age + 1L)
+        .takeWhile(
+            backup -> backup.revision() > 0 && now.revision() > 0 && hasSameSetup(backup, now))
+        .reduce((newer, older) -> older)
+        .ifPresent(cluster.power()::restore);
+  }
+
+  private static boolean hasSameSetup(View one, View other) {
+    return one.cluster().spec().equals(other.cluster().spec()) && roles(one).equals(roles(other));
+  }
+
+  private static Map<NodeId, List<NodeRole>> roles(View view) {
+    return view.nodes().stream()
+        .collect(Collectors.toMap(Node::id, node -> List.of(node.role(), node.spec().role())));
   }
 
   private static ServiceSpec forced(ServiceSpec spec) {

@@ -13,6 +13,8 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.RoleChanges;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Epochs;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.SwarmClock;
@@ -255,6 +257,21 @@ final class MachinePower {
       watchdog.close();
       runtime.powerOff();
     };
+  }
+
+  /** Replaces all managers by ones that are restored from a backup. Agents and tasks run on. */
+  void restore(View backup) {
+    cluster.note("the backup of revision " + backup.revision() + " is restored");
+    List<SimulatedMachine> managers =
+        cluster.machines().stream()
+            .map(cluster::machine)
+            .filter(each -> each.manager != null)
+            .toList();
+    managers.forEach(this::stopManager);
+    View restored = Epochs.begin(backup, cluster.time().now());
+    consensus.restore(restored);
+    cluster.supervision().restored(restored);
+    managers.forEach(this::startManager);
   }
 
   void on(SimulatedMachine machine) {

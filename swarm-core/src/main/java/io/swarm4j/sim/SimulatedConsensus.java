@@ -179,6 +179,19 @@ final class SimulatedConsensus {
     review();
   }
 
+  /** Every voter gets a disk with that state, and nothing else. No manager may be running. */
+  void restore(View state) {
+    leader = null;
+    inFlight.clear();
+    items.restore(state, term);
+    for (Voter voter : voters.all()) {
+      voter.log = null;
+      voter.kept = state;
+      voter.term = term;
+      voter.applied = items.end();
+    }
+  }
+
   /** Takes leadership away from the leader; an election chooses the next one. */
   void depose() {
     SimulatedLog old = leader;

@@ -12,6 +12,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.State;
+import io.swarm4j.store.View;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,7 +36,7 @@ final class Supervision {
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
   private final WireRules wire;
-  private final Claims claims;
+  private Claims claims;
   private @Nullable InvariantViolation violation;
   private long newest;
 
@@ -46,6 +47,16 @@ final class Supervision {
     this.claims = new Claims(cluster, this::breach);
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(options.parts().invariants());
+  }
+
+  /** Changes were given up on purpose: only the fences are expected to hold across that. */
+  void restored(View state) {
+    newest = state.revision();
+    started.clear();
+    claims = new Claims(cluster, this::breach);
+    invariants.clear();
+    invariants.addAll(Invariants.ofCore());
+    invariants.addAll(cluster.options().parts().invariants());
   }
 
   /** The components of a manager, none of which may fail. */

@@ -29,6 +29,8 @@ final class ClusterRun implements AutoCloseable {
   private final Consumer<String> log;
   private final MemberCluster cluster;
   private @Nullable Switchboard network;
+  private List<String> backup = List.of();
+  private Instant backedUp = Instant.MIN;
   private int lostDisks;
   private int takeovers;
   private int timely;
@@ -43,7 +45,7 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /** What else happens to the member while its fault lasts. */
-  private enum Action {
+  enum Action {
     NOTHING,
     DRAIN,
     REMOVAL,
@@ -51,7 +53,8 @@ final class ClusterRun implements AutoCloseable {
     CLOCK_AHEAD,
     OTHER_FAILOVER,
     OTHER_SECRET,
-    OTHER_LIST
+    OTHER_LIST,
+    RESTORE
   }
 
   ClusterRun(Path directory, long seed, Duration failover, Consumer<String> log) {
@@ -71,6 +74,11 @@ final class ClusterRun implements AutoCloseable {
 
   /** Runs until the first violation; returns what must never happen and has. */
   List<String> run(int faults) throws IOException, InterruptedException {
+    return run(faults, List.of(Action.values()));
+  }
+
+  /** The same, with these actions only. */
+  List<String> run(int faults, List<Action> actions) throws IOException, InterruptedException {
     List<Kind> kinds = new ArrayList<>(List.of(Kind.values()));
     if (Switchboard.isPossible()) {
       network = new Switchboard();
@@ -85,7 +93,8 @@ final class ClusterRun implements AutoCloseable {
         if (done % kinds.size() == 0) {
           Collections.shuffle(kinds, random);
         }
-        log.accept(done + 1 + ": " + strike(kinds.get(done % kinds.size())));
+        Action action = actions.get(random.nextInt(actions.size()));
+        log.accept(done + 1 + ": " + strike(kinds.get(done % kinds.size()), action));
         cluster.awaitShares();
       }
       Instant end = Instant.now();
@@ -100,12 +109,15 @@ final class ClusterRun implements AutoCloseable {
   }
 
   /** Every second fault hits the leader. Returns what has happened, once the fault is over. */
-  private String strike(Kind kind) throws IOException, InterruptedException {
+  private String strike(Kind kind, Action action) throws IOException, InterruptedException {
+    if (action == Action.RESTORE) {
+      backUpAndMoveOn();
+    }
     int leader = cluster.leader();
     int member =
         random.nextBoolean() ? leader : (leader + random.nextInt(2)) % MemberCluster.MEMBERS + 1;
     Thread.sleep(random.nextInt(300));
-    Action action = Action.values()[random.nextInt(Action.values().length)];
+
     String outcome =
         switch (kind) {
           case KILL -> kill(member, false, action);
@@ -123,6 +135,32 @@ final class ClusterRun implements AutoCloseable {
         + (action == Action.NOTHING ? "" : ", with " + text(action))
         + ": "
         + outcome;
+  }
+
+  /** Makes a backup, and then has the work of one member go to holders that it does not know. */
+  private void backUpAndMoveOn() throws IOException, InterruptedException {
+    backedUp = Instant.now().minus(failover);
+    backup = cluster.backup();
+    int member = 1 + random.nextInt(MemberCluster.MEMBERS);
+    cluster.terminate(member);
+    cluster.restart(member);
+    cluster.awaitShares();
+  }
+
+  /** The others lose their disks, and continue from the backup. */
+  private void restoreBeside(int member) throws IOException, InterruptedException {
+    int first = member % MemberCluster.MEMBERS + 1;
+    int second = first % MemberCluster.MEMBERS + 1;
+    discard(first);
+    discard(second);
+    cluster.resource().restored(backedUp, Instant.now());
+    cluster.restart(first, backup);
+    cluster.restart(second);
+  }
+
+  private void discard(int member) throws IOException, InterruptedException {
+    cluster.process(member).kill();
+    loseDisk(member);
   }
 
   private static String text(Enum<?> constant) {
@@ -190,7 +228,7 @@ final class ClusterRun implements AutoCloseable {
 
   /** A third of the faults end at some moment of the failover; the others outlast it. */
   private String last(int member, Instant since, Action action, boolean listens)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     Map<String, Holder> held = cluster.heldBy(member);
     Duration promised = cluster.longestFailover();
     act(action, member, listens ? cluster.process(member) : null);
@@ -200,8 +238,10 @@ final class ClusterRun implements AutoCloseable {
       return "over after " + millis + " ms";
     }
     Duration takeover = cluster.awaitTakeover(member, held, since);
-    takeovers++;
-    timely += takeover.compareTo(promised) <= 0 ? 1 : 0;
+    if (action != Action.RESTORE) { // which promises no time
+      takeovers++;
+      timely += takeover.compareTo(promised) <= 0 ? 1 : 0;
+    }
     return "its work ran elsewhere after " + takeover.toMillis() + " ms";
   }
 
@@ -212,7 +252,7 @@ final class ClusterRun implements AutoCloseable {
    *     another member is set
    */
   private void act(Action action, int member, @Nullable ManagerProcess struck)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     String name = MemberCluster.name(member);
     ManagerProcess other = beside(member);
     ManagerProcess clock = struck == null ? other : struck;
@@ -231,6 +271,7 @@ final class ClusterRun implements AutoCloseable {
       case OTHER_FAILOVER -> cluster.changeFailover(member);
       case OTHER_SECRET -> cluster.changeSecret(member);
       case OTHER_LIST -> cluster.changeList(member);
+      case RESTORE -> restoreBeside(member);
     }
   }
 
@@ -239,9 +280,8 @@ final class ClusterRun implements AutoCloseable {
     switch (action) {
       case NOTHING -> {}
       case DRAIN -> order(beside(member), "availability " + MemberCluster.name(member) + " ACTIVE");
-      case REMOVAL -> {
-        cluster.process(member).kill();
-        loseDisk(member);
+      case REMOVAL, RESTORE -> {
+        discard(member);
         cluster.restart(member);
       }
       case CLOCK_BACK, CLOCK_AHEAD -> {

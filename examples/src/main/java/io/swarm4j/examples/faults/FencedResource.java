@@ -21,6 +21,7 @@ final class FencedResource {
   private final List<Pause> pauses = new ArrayList<>();
   private final List<String> sharedTokens = new ArrayList<>();
 
+  private final Map<Instant, Instant> lostChanges = new TreeMap<>();
   private final Duration period;
 
   /** Expects a scheduled run in each {@code period}. */
@@ -62,6 +63,16 @@ final class FencedResource {
   /** A member stood still, so its tasks could not notice that their lease had expired. */
   synchronized void paused(String member, Instant from, Instant to) {
     pauses.add(new Pause(member, from, to));
+  }
+
+  /** A restore has given up the changes between two times, so the runs of that time may repeat. */
+  synchronized void restored(Instant backup, Instant now) {
+    lostChanges.put(backup, now);
+  }
+
+  private boolean mayRepeat(Instant due) {
+    return lostChanges.entrySet().stream()
+        .anyMatch(lost -> !due.isBefore(lost.getKey()) && due.isBefore(lost.getValue()));
   }
 
   /** The holder of the highest token of each part. */
@@ -117,7 +128,7 @@ final class FencedResource {
       if (!due.equals(expected)) {
         found.add("the runs from " + expected + " until before " + due + " were lost");
       }
-      if (attempts.stream().map(Attempt::run).distinct().count() > 1
+      if ((attempts.stream().map(Attempt::run).distinct().count() > 1 && !mayRepeat(due))
           || attempts.stream().distinct().count() < attempts.size()) {
         found.add("the run of " + due + " was doubled: " + attempts);
       }

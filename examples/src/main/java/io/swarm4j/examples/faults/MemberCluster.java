@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -177,14 +178,30 @@ public final class MemberCluster implements AutoCloseable {
 
   /** Starts a member that has ended. */
   public void restart(int number) throws IOException {
+    restart(number, List.of());
+  }
+
+  /** The same, with more arguments for the {@link MemberProgram}. */
+  void restart(int number, List<String> more) throws IOException {
     Files.createDirectories(folder(number));
-    process(number)
-        .restart(
+    Stream<String> settings =
+        Stream.of(
             String.join(",", longerList[number - 1] ? addresses : addresses.subList(0, MEMBERS)),
             failover.plus(extraFailover[number - 1]).toString(),
             versions[number - 1] + ".0",
             String.valueOf(period),
             newSecret[number - 1] ? "after " + SECRET + "," + SECRET : SECRET);
+    process(number).restart(Stream.concat(settings, more.stream()).toArray(String[]::new));
+  }
+
+  /** Makes a backup; returns its file and its key. */
+  List<String> backup() throws IOException, InterruptedException {
+    Path file = Files.createTempDirectory(directory, "backup").resolve("state");
+    String answer = process(leader()).ask("backup " + file);
+    if (!answer.startsWith("OK ")) {
+      throw new IllegalStateException("the backup has failed: " + answer);
+    }
+    return List.of(file.toString(), answer.substring("OK ".length()));
   }
 
   /** From its next start on, a member has the version after that of the oldest one. */

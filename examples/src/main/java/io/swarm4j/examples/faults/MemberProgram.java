@@ -6,6 +6,7 @@ import io.swarm4j.Workers;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,12 +36,12 @@ final class MemberProgram {
   /**
    * Takes a directory, a host name, an address to listen on, the members, the failover time, the
    * application's version, the seconds between two scheduled runs (0 for idle workers), and the
-   * secret, followed by those that are accepted.
+   * secret, followed by those that are accepted. A backup and its key may follow, to be restored.
    */
   public static void main(String[] args) throws IOException {
     SteppingTime time = new SteppingTime();
     String[] secrets = args[7].split(",");
-    SwarmNode node =
+    SwarmNodeBuilder builder =
         SwarmNode.builder(Path.of(args[0]))
             .time(time)
             .hostname(args[1])
@@ -48,8 +49,8 @@ final class MemberProgram {
             .members(List.of(args[3].split(",")))
             .secret(secrets[0], Arrays.copyOfRange(secrets, 1, secrets.length))
             .failover(Duration.parse(args[4]))
-            .declare(workers(args[5], Long.parseLong(args[6])))
-            .start();
+            .declare(workers(args[5], Long.parseLong(args[6])));
+    SwarmNode node = args.length > 8 ? builder.restore(Path.of(args[8]), args[9]) : builder.start();
     if (!args[6].equals("0")) {
       Thread watch = new Thread(MemberProgram::reportPauses, "pauses");
       watch.setDaemon(true);
@@ -133,6 +134,7 @@ final class MemberProgram {
                     .filter(each -> each.manager() != null && each.manager().leader())
                     .map(Node::hostname)
                     .collect(Collectors.joining(","));
+        case "backup" -> "OK " + node.backup(Path.of(words[1]));
         case "clock" -> done(() -> time.setOffset(Duration.parse(words[1])));
         case "availability" ->
             done(

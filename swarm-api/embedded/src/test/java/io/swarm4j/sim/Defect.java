@@ -17,6 +17,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.Reconciler;
@@ -108,6 +109,20 @@ enum Defect {
     }
   },
 
+  /** A restored swarm starts fenced tasks without waiting for the leases that were lost. */
+  FORGETS_LOST_LEASES(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
+    @Override
+    List<Reconciler> more() {
+      return List.of(
+          new Meddler(
+              (task, tx) -> {
+                if (FormerLeases.of(tx.cluster()).recovered()) {
+                  tx.put(FormerLeases.NONE.storeIn(tx.cluster(), tx.now()));
+                }
+                return task;
+              }));
+    }
+  },
   /** Leases are counted on the wall clock. */
   COUNTS_LEASES_ON_THE_WALL_CLOCK(FencesStory.scenario(), FencingInvariants.ONE_HOLDER) {
     @Override

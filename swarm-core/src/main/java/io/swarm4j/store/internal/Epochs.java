@@ -1,8 +1,10 @@
 package io.swarm4j.store.internal;
 
+import io.swarm4j.model.Cluster;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.FormerLeases;
 import io.swarm4j.store.StoredHistory;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -29,7 +31,10 @@ public final class Epochs {
 
   private Epochs() {}
 
-  /** The same objects and history, at the first revision of an epoch that begins now. */
+  /**
+   * The same objects and history, at the first revision of an epoch that begins now. The cluster is
+   * marked as {@linkplain FormerLeases#recovered recovered}.
+   */
   public static View begin(View state, Instant now) {
     long byClock = TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, now));
     long revision =
@@ -38,10 +43,14 @@ public final class Epochs {
             : state.revision() + SKIP_WITHOUT_CLOCK;
     List<StoreObject> objects = new ArrayList<>();
     for (StoreObject object : state.objects()) {
-      objects.add(
-          object instanceof Task task && mayStillStart(task) && state.specOf(task).isFenced()
-              ? task.withGeneration(task.generation() + revision - state.revision())
-              : object);
+      if (object instanceof Task task && mayStillStart(task) && state.specOf(task).isFenced()) {
+        objects.add(task.withGeneration(task.generation() + revision - state.revision()));
+      } else if (object instanceof Cluster cluster) {
+        objects.add(
+            new FormerLeases(FormerLeases.of(cluster).remaining(), true).storeIn(cluster, now));
+      } else {
+        objects.add(object);
+      }
     }
     List<byte[]> history = new ArrayList<>();
     StoredHistory.parts(state).forEach(history::add);
