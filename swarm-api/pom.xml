@@ -238,6 +238,7 @@
               <exclude>io.swarm4j.junit.SwarmTest#stack()</exclude>
               <exclude>io.swarm4j.junit.SwarmTest#awaitSeconds()</exclude>
               <exclude>io.swarm4j.junit.SwarmTest#images()</exclude>
+              <exclude>io.swarm4j.junit.SwarmTest#profiles()</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>

@@ -38,8 +38,11 @@ module io.swarm4j.core {
   exports io.swarm4j.model.internal to
       io.swarm4j,
       io.swarm4j.engine,
+      io.swarm4j.junit,
       io.swarm4j.network,
       io.swarm4j.node,
+      io.swarm4j.process,
+      io.swarm4j.programs,
       io.swarm4j.scheduler,
       io.swarm4j.server;
   exports io.swarm4j.orchestrator to

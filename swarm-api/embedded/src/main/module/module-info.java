@@ -26,6 +26,7 @@ module io.swarm4j {
       io.swarm4j.programs,
       io.swarm4j.server;
 
+  uses io.swarm4j.StandIn;
   uses io.swarm4j.internal.ProgramImages.Provider;
   uses io.swarm4j.store.ReplicatedLogs;
 }

@@ -3,6 +3,7 @@ package io.swarm4j;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -99,6 +100,33 @@ public final class Program {
     }
     check.orThrow();
     return new Program(spec.withPorts(Arrays.stream(ports).boxed().toList()));
+  }
+
+  /**
+   * With one more command of the image, such as {@code pg_isready}. Health checks, {@code exec} and
+   * shells find it first on the task's {@code PATH}, and a service whose command begins with it
+   * runs it in place of this program. A Java program has the network of the task there, too.
+   *
+   * @param name a plain name, or the absolute path that it has in the image
+   */
+  public Program withCommand(String name, Program command) {
+    Check.of("Program")
+        .that(
+            name.matches("(/([\\w+-][\\w.+-]*/)*)?[\\w+-][\\w.+-]*"),
+            "name",
+            name,
+            "a plain name or an absolute path")
+        .that(command.spec.commands().isEmpty(), "command", command, "one without further commands")
+        .orThrow();
+    Map<String, ProgramSpec> commands = new TreeMap<>(spec.commands());
+    commands.put(name, command.spec);
+    return new Program(spec.withCommands(commands));
+  }
+
+  /** With the signal that asks it to end, for services that name none; by default SIGTERM. */
+  public Program withStopSignal(String signal) {
+    ContainerSpec.of("program").withStopSignal(signal); // refuses what is no signal
+    return new Program(spec.withStopSignal(signal));
   }
 
   /** With options for its JVM, such as {@code -Xmx256m}. For Java programs only. */

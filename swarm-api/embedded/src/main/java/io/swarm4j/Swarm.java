@@ -2,6 +2,7 @@ package io.swarm4j;
 
 import io.swarm4j.agent.jvm.JvmImage;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
@@ -577,6 +578,15 @@ public final class Swarm implements AutoCloseable {
     /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
     public Builder image(String image, Program program) {
       programs.add(image, program);
+      return this;
+    }
+
+    /**
+     * Has the {@link StandIn}s on the class path run the images of a stack for which nothing else
+     * is registered. Needs the artifact {@code swarm-programs}.
+     */
+    public Builder standIns(Stack stack) {
+      programs.addStandIns(stack);
       return this;
     }
 

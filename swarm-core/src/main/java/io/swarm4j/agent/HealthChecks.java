@@ -4,8 +4,10 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskHealth.State;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.time.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,6 +39,9 @@ final class HealthChecks implements AutoCloseable {
   private TaskHealth health;
   private boolean passed;
 
+  /** Whether a task that has passed keeps running when it becomes unhealthy, as under Compose. */
+  private boolean tolerant;
+
   /** Who hears what the checks find out; each method is called on the loop. */
   interface Listener {
     /** The health is another than before. */
@@ -62,16 +67,18 @@ final class HealthChecks implements AutoCloseable {
    * The checks of a task whose program has started, of which none is probed yet; null if it has
    * none.
    *
-   * @param spec what the task runs
+   * @param service what the task runs
    * @param known its health, if it had passed in an earlier life of the agent
    */
   static @Nullable HealthChecks of(
       Loop loop,
       Container container,
-      ContainerSpec spec,
+      ServiceSpec service,
       @Nullable TaskHealth known,
       Listener listener) {
+    ContainerSpec spec = service.task().container();
     HealthChecks all = new HealthChecks(loop, container, listener, known);
+    all.tolerant = ComposeProject.includes(service);
     HealthCheck ofImage = spec.health() == null ? container.imageHealth().orElse(null) : null;
     all.add(HEALTH, spec.effectiveHealth(ofImage).orElse(null));
     if (spec.probes() != null) {
@@ -138,7 +145,9 @@ final class HealthChecks implements AutoCloseable {
     if (log.size() > TaskHealth.MOST_RESULTS) {
       log.remove();
     }
-    if (monitor.verdict() == State.UNHEALTHY && !monitor.name().equals(READINESS)) {
+    if (monitor.verdict() == State.UNHEALTHY
+        && !monitor.name().equals(READINESS)
+        && !(tolerant && passed)) {
       publish();
       close();
       String detail =

@@ -2,6 +2,7 @@ package io.swarm4j.agent;
 
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
 import java.time.Duration;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A task serves once it listens on the targets of its published ports, and on at least one port.
  * A port that is only exposed may be a debugger's that never opens, so from then on it is awaited
- * for a short time only.
+ * for a short time only. That holds for all ports of a {@link ComposeProject}.
  */
 final class PortWatch implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(5);
@@ -49,7 +50,9 @@ final class PortWatch implements AutoCloseable {
     this.container = container;
     this.published =
         service.endpoint().ports().stream()
-            .filter(port -> port.protocol() == PortSpec.Protocol.TCP)
+            .filter(
+                port ->
+                    port.protocol() == PortSpec.Protocol.TCP && !ComposeProject.includes(service))
             .map(PortSpec::target)
             .collect(Collectors.toSet());
     this.changed = changed;

@@ -68,7 +68,7 @@ final class Readiness implements HealthChecks.Listener {
     boolean passed = status.state() == TaskState.RUNNING;
     TaskHealth known =
         passed ? Objects.requireNonNullElse(status.health(), TaskHealth.PASSED) : null;
-    HealthChecks checks = HealthChecks.of(loop, container, service.task().container(), known, this);
+    HealthChecks checks = HealthChecks.of(loop, container, service, known, this);
     if (checks == null) {
       passed();
       return;

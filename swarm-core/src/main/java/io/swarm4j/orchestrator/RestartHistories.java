@@ -4,6 +4,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.internal.ComposeProject;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -29,8 +30,9 @@ final class RestartHistories {
     if (history == null || !history.isOf(service.specVersion(), ended.iteration())) {
       history = new RestartHistory(service.specVersion(), ended.iteration());
     }
-    return !history.allows(
-        service.spec().task().effectiveRestart(), ended, service.spec().mode().isJob());
+    return !ComposeProject.replaces(service.spec(), ended)
+        && !history.allows(
+            service.spec().task().effectiveRestart(), ended, service.spec().mode().isJob());
   }
 
   /** The slot of a task has no task any more. */

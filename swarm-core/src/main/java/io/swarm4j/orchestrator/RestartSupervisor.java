@@ -11,6 +11,7 @@ import io.swarm4j.model.Takeover.Cause;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.TaskEnds;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -199,7 +200,9 @@ public final class RestartSupervisor implements Reconciler {
         histories.of(service.id(), old.slot(), service.specVersion(), old.iteration());
     boolean replaced =
         OutdatedTasks.isOutdated(tx, service, old); // how it ended tells nothing of the next
-    if (!replaced && !history.allows(policy, old, service.spec().mode().isJob())) {
+    if (!replaced
+        && !ComposeProject.replaces(service.spec(), old)
+        && !history.allows(policy, old, service.spec().mode().isJob())) {
       return null;
     }
     if (policy.condition() == RestartPolicy.RestartCondition.NONE

@@ -118,7 +118,13 @@ public final class ComposeFile {
         root = next; // whatever is no mapping is refused for that
       }
     }
-    return content.apply(Objects.requireNonNull(root), reading);
+    Yaml whole = Objects.requireNonNull(root);
+    Map.Entry<String, String> first = texts.entrySet().iterator().next();
+    if (ProjectDetection.isProject(options.meaning(), first.getKey(), first.getValue(), whole)) {
+      reading.readAsProject();
+      whole = ProjectTranslation.toStack(whole, reading);
+    }
+    return content.apply(whole, reading);
   }
 
   private static Map<String, String> dotEnv(

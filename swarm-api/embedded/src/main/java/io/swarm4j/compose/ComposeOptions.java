@@ -4,9 +4,12 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Names;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +20,21 @@ public final class ComposeOptions {
   private final @Nullable Path directory;
   private final boolean strict;
   private final boolean selfContained;
+  private final Meaning meaning;
+  private final Set<String> profiles;
+
+  /** Whose meaning a file has. */
+  public enum Meaning {
+    /** That of {@code docker stack deploy}. */
+    STACK,
+    /**
+     * That of {@code docker compose}: services restart only if they say so, and {@code profiles},
+     * {@code build}, {@code extends}, {@code include} and the long {@code env_file} count.
+     */
+    COMPOSE,
+    /** That of the program which the file was written for, judged by its keys and its name. */
+    DETECTED
+  }
 
   private ComposeOptions(Builder builder) {
     stackName = builder.stackName;
@@ -24,6 +42,8 @@ public final class ComposeOptions {
     directory = builder.directory;
     strict = builder.strict;
     selfContained = builder.selfContained;
+    meaning = builder.meaning;
+    profiles = builder.profiles;
   }
 
   /**
@@ -70,11 +90,21 @@ public final class ComposeOptions {
     return selfContained;
   }
 
+  /** Whose meaning the file has. */
+  public Meaning meaning() {
+    return meaning;
+  }
+
+  /** The profiles that are enabled; see {@link Builder#profiles}. */
+  public Set<String> profiles() {
+    return profiles;
+  }
+
   /** Returns a builder that starts from these options. */
   public Builder toBuilder() {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
-    return builder.selfContained(selfContained);
+    return builder.selfContained(selfContained).meaning(meaning).profiles(profiles);
   }
 
   /** Collects options. Not thread-safe. */
@@ -84,6 +114,8 @@ public final class ComposeOptions {
     private @Nullable Path directory;
     private boolean strict;
     private boolean selfContained;
+    private Meaning meaning = Meaning.STACK;
+    private Set<String> profiles = Set.of();
 
     private Builder(String stackName) {
       this.stackName = stackName;
@@ -121,6 +153,21 @@ public final class ComposeOptions {
      */
     public Builder selfContained(boolean withoutFiles) {
       selfContained = withoutFiles;
+      return this;
+    }
+
+    /** Whose meaning the file has; by default {@link Meaning#STACK}. */
+    public Builder meaning(Meaning whose) {
+      meaning = Objects.requireNonNull(whose, "meaning");
+      return this;
+    }
+
+    /**
+     * The profiles to enable in a file with Compose's meaning; {@code *} stands for all. By default
+     * those of the variable {@code COMPOSE_PROFILES}.
+     */
+    public Builder profiles(Collection<String> enabled) {
+      profiles = Set.copyOf(enabled);
       return this;
     }
 

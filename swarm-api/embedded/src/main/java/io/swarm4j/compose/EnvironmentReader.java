@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Reads {@code environment} and {@code env_file} of a service. */
 final class EnvironmentReader {
@@ -16,6 +17,8 @@ final class EnvironmentReader {
   static final String BELOW = "x-\nbelow";
 
   static final List<String> KEYS = List.of("environment", FILES, BELOW);
+
+  private static final Vocabulary LONG_FILE = Vocabulary.of("path", "required", "format");
 
   private EnvironmentReader() {}
 
@@ -52,7 +55,10 @@ final class EnvironmentReader {
     Value files = service.get(FILES);
     if (files != null) {
       for (Value file : files.listOrOne()) {
-        Map<String, String> lines = file.parse(text -> lines(file.reading(), text));
+        Map<String, String> lines =
+            file.reading().isProject()
+                ? ofProject(file, variables.values())
+                : file.parse(text -> lines(file.reading(), text));
         if (lines != null) {
           file.reading().spend(file, lines.size() * Limits.PER_OBJECT);
           lines.forEach(variables::set);
@@ -64,6 +70,35 @@ final class EnvironmentReader {
       environment.pairs().forEach(pair -> put(variables, pair));
     }
     return variables;
+  }
+
+  /** Compose reads such a file as it reads {@code .env}, unless its format is raw. */
+  private static @Nullable Map<String, String> ofProject(Value item, Map<String, String> earlier) {
+    Reading reading = item.reading();
+    ComposeFields fields =
+        item.isMapping() ? ComposeFields.of(item, LONG_FILE) : ComposeFields.empty(item, LONG_FILE);
+    if (item.isMapping() && fields.required("path", "write the path of the file") == null) {
+      return null;
+    }
+    boolean optional = fields.has("required") && !fields.bool("required");
+    boolean raw = fields.map("format", format -> format.oneOf(Map.of("raw", true))) != null;
+    Map<String, String> known = new LinkedHashMap<>(earlier);
+    known.putAll(reading.variables());
+    return (item.isMapping() ? fields.at("path") : item)
+        .parse(
+            file -> {
+              Path path = reading.files().resolve(file, reading.variables());
+              if (optional && !java.nio.file.Files.exists(path)) {
+                return Map.of();
+              }
+              return raw
+                  ? lines(reading, file)
+                  : DotEnv.read(
+                      reading.files().text(path),
+                      known,
+                      (line, message) ->
+                          reading.warn(new Mark(path.toString(), line, 1), "", message));
+            });
   }
 
   private static Map<String, String> lines(Reading reading, String file) {

@@ -80,6 +80,9 @@ final class ProgramReader {
   private static @Nullable Program begin(String kind, Value value) {
     if (kind.equals("command")) {
       String[] words = words(value);
+      if (words.length > 0 && words[0].matches("[^/$][^$]*/[^$]*")) {
+        words[0] = besideTheFile(value, words[0]);
+      }
       return build(value, () -> Program.command(words));
     } else if (kind.equals("jar")) {
       Path jar = path(value);
@@ -87,6 +90,19 @@ final class ProgramReader {
     }
     String name = value.text();
     return name == null ? null : build(value, () -> Program.main(name));
+  }
+
+  /** Version 0.3.0 looked in the working directory, which counts if only that has the command. */
+  private static String besideTheFile(Value at, String command) {
+    try {
+      Path beside = at.reading().files().resolve(command, at.reading().variables());
+      return beside.toFile().exists() || !Path.of(command).toFile().exists()
+          ? beside.toString()
+          : command;
+    } catch (IllegalArgumentException refused) {
+      at.fault(Code.INVALID, command, "'" + Value.shorten(command) + "' " + refused.getMessage());
+      return command;
+    }
   }
 
   private static UnaryOperator<Program> option(String key, Value value) {

@@ -32,6 +32,7 @@ final class Reading {
   private final Comparator<Mark> order;
   private final Map<String, Set<String>> hidden = new LinkedHashMap<>();
   private long produced;
+  private boolean project;
 
   /**
    * @param names the compose files as marks call them, in their order
@@ -49,6 +50,15 @@ final class Reading {
 
   ComposeOptions options() {
     return options;
+  }
+
+  /** Whether the file has Compose's meaning. */
+  boolean isProject() {
+    return project;
+  }
+
+  void readAsProject() {
+    project = true;
   }
 
   Files files() {

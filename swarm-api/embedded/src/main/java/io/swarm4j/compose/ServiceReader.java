@@ -10,12 +10,15 @@ import io.swarm4j.model.Names;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.PlacementLabels;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.ServiceSpecBuilder;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskSpecBuilder;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.ReleaseLabels;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +32,15 @@ final class ServiceReader {
 
   /** Stands for what was refused, so that the model still judges the rest; it is never used. */
   private static final String REFUSED = "refused";
+
+  /** Under Compose, a container has its name before it is healthy. */
+  private static final String NAMED_MEMBERS = "swarm4j.dns.members";
+
+  private static final RestartPolicy NO_RESTART =
+      RestartPolicy.builder()
+          .condition(RestartPolicy.RestartCondition.NONE)
+          .delay(Duration.ZERO)
+          .build();
 
   /** An extension: the dependency ends after the service that needs it. */
   private static final String STOP_IN_REVERSE = "x-stop-in-reverse";
@@ -93,6 +105,14 @@ final class ServiceReader {
     Map<String, String> labels =
         ReleaseLabels.others(PlacementLabels.others(Definition.labels(deploy)));
     labels.put(Stack.IMAGE_LABEL, task.container().image());
+    if (section.reading().isProject()) {
+      labels.putIfAbsent(NAMED_MEMBERS, "started");
+      labels.put(
+          ComposeProject.LABEL,
+          deploy.has("restart_policy")
+              ? ComposeProject.RESTART_GIVEN
+              : ComposeProject.RESTART_UNSET);
+    }
     ServiceSpecBuilder builder =
         ServiceSpec.builder()
             .name(named ? name : REFUSED)
@@ -143,6 +163,9 @@ final class ServiceReader {
             .placement(rules.addTo(DeployReader.placement(deploy)))
             .networks(Placed.specs(networks))
             .dependsOn(Placed.specs(dependencies));
+    if (service.section().reading().isProject()) {
+      builder.restart(NO_RESTART);
+    }
     deploy.ifPresent("restart_policy", DeployReader::restart, builder::restart);
     service.ifPresent(
         OldRestart.KEY,

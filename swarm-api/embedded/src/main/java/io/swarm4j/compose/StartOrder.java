@@ -2,6 +2,7 @@ package io.swarm4j.compose;
 
 import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.orchestrator.DependencyCycle;
@@ -36,6 +37,7 @@ final class StartOrder {
    * @param services by short name
    */
   void settle(Map<String, ServiceSpec> services) {
+    runOnce(services);
     Set<String> circular = circular();
     if (!circular.isEmpty()) {
       tellOfCycles(circular);
@@ -53,6 +55,24 @@ final class StartOrder {
             wanted.stream()
                 .filter(name -> wantsNoTasks(services.get(name)))
                 .forEach(name -> tellOfNoTasks(service, name)));
+  }
+
+  /** A service whose completion is awaited is not started again after it, unless it says so. */
+  private static void runOnce(Map<String, ServiceSpec> services) {
+    Set<String> awaited =
+        services.values().stream()
+            .flatMap(spec -> spec.task().dependsOn().stream())
+            .filter(
+                dependency -> dependency.condition() == Dependency.DependencyCondition.COMPLETED)
+            .map(Dependency::service)
+            .collect(Collectors.toSet());
+    RestartPolicy untilDone =
+        RestartPolicy.builder().condition(RestartPolicy.RestartCondition.ON_FAILURE).build();
+    services.replaceAll(
+        (name, spec) ->
+            awaited.contains(spec.name()) && !spec.mode().isJob() && spec.task().restart() == null
+                ? spec.withTask(spec.task().withRestart(untilDone))
+                : spec);
   }
 
   private static boolean wantsNoTasks(@Nullable ServiceSpec spec) {

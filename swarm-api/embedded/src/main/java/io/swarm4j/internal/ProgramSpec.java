@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param words the jar, the main class, or the command with its first arguments
  * @param loader whose class path a main class has, unless {@code classPath} has entries
  * @param javaHome null for that of this JVM
+ * @param commands the further commands of the image, by name or absolute path
+ * @param missing why it cannot run at all; null if it can
  */
 @RecordBuilder
 public record ProgramSpec(
@@ -24,7 +26,10 @@ public record ProgramSpec(
     List<String> args,
     Map<String, String> env,
     List<Integer> ports,
-    boolean externalNames)
+    boolean externalNames,
+    Map<String, ProgramSpec> commands,
+    @Nullable String stopSignal,
+    @Nullable String missing)
     implements ProgramSpecBuilder.With {
 
   /** What the words are. */
@@ -36,11 +41,13 @@ public record ProgramSpec(
 
   public ProgramSpec {
     env = Map.copyOf(env);
+    commands = Map.copyOf(commands);
   }
 
   /** With nothing else said. */
   public static ProgramSpec of(Kind kind, List<String> words, @Nullable ClassLoader loader) {
     return new ProgramSpec(
-        kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false);
+        kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false,
+        Map.of(), null, null);
   }
 }

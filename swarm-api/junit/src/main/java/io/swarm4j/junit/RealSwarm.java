@@ -62,6 +62,7 @@ final class RealSwarm implements AutoCloseable {
             .faults(
                 users.anyMatch(user -> List.of(user.getParameterTypes()).contains(Faults.class)));
     TestPrograms.of(test, stack).forEach(builder::image);
+    stack.ifPresent(file -> builder.standIns(file.stack()).publishOnLocalhost(file.isProject()));
     SwarmRun.setup(test).inJvm(builder);
     RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null));
     try {

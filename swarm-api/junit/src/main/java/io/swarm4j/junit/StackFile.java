@@ -1,13 +1,21 @@
 package io.swarm4j.junit;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.model.RestartPolicy.RestartCondition;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.internal.ComposeProject;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +26,7 @@ import org.junit.jupiter.api.extension.ExtensionConfigurationException;
  *
  * @param limit how long its services may take to converge
  */
-record StackFile(Path file, ComposeOptions options, Duration limit) {
+record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit) {
 
   /** Names that say nothing: such a stack is named after its folder, as Docker Compose does. */
   private static final Set<String> GENERIC = Set.of("compose", "docker-compose");
@@ -37,8 +45,47 @@ record StackFile(Path file, ComposeOptions options, Duration limit) {
     System.getProperties()
         .stringPropertyNames()
         .forEach(name -> variables.put(name, System.getProperty(name, "")));
-    ComposeOptions options = ComposeOptions.builder(name(file)).environment(variables).build();
-    return Optional.of(new StackFile(file, options, Duration.ofSeconds(test.awaitSeconds())));
+    ComposeOptions options =
+        ComposeOptions.builder(name(file))
+            .environment(variables)
+            .meaning(ComposeOptions.Meaning.DETECTED)
+            .profiles(List.of(test.profiles()))
+            .build();
+    Stack stack = forTest(ComposeFile.read(file, options), test.kind());
+    return Optional.of(
+        new StackFile(file, options, stack, Duration.ofSeconds(test.awaitSeconds())));
+  }
+
+  /** Faults of a test end tasks, which then have to come back unless the file says otherwise. */
+  private static Stack forTest(Stack stack, SwarmTest.Kind kind) {
+    List<ServiceSpec> services = new ArrayList<>(stack.services());
+    services.replaceAll(
+        service -> {
+          if (!ComposeProject.RESTART_UNSET.equals(service.labels().get(ComposeProject.LABEL))) {
+            return service;
+          }
+          TaskSpec task = service.task();
+          Map<String, String> labels = new HashMap<>(service.labels());
+          labels.put(ComposeProject.LABEL, ComposeProject.RESTART_KILLED);
+          return kind == SwarmTest.Kind.IN_JVM
+              ? service.withLabels(labels)
+              : service.withTask(
+                  task.withRestart(
+                      task.effectiveRestart().withCondition(RestartCondition.ON_FAILURE)));
+        });
+    return new Stack(
+        stack.name(),
+        services,
+        stack.networks(),
+        stack.secrets(),
+        stack.configs(),
+        stack.externals(),
+        stack.warnings());
+  }
+
+  /** Whether it has Compose's meaning. */
+  boolean isProject() {
+    return stack.services().stream().anyMatch(ComposeProject::includes);
   }
 
   private static Path find(String name, Class<?> testClass) {
@@ -74,7 +121,7 @@ record StackFile(Path file, ComposeOptions options, Duration limit) {
   }
 
   void deploy(Swarm swarm) {
-    swarm.stacks().deploy(file, options);
+    swarm.stacks().deploy(stack);
   }
 
   void await(Swarm swarm) {

@@ -58,9 +58,13 @@ public @interface SwarmTest {
    * A compose file that is deployed and awaited before the test: a path from the working directory,
    * or a resource. The stack has the file's name, so {@code shop.yml} has a service {@code
    * shop_web}; for {@code compose.yml} that of its folder. Its variables come from system
-   * properties and the environment.
+   * properties and the environment. A file that was written for {@code docker compose} has
+   * Compose's meaning, and its fixed ports are open on localhost.
    */
   String stack() default "";
+
+  /** The profiles of the {@link #stack} to enable; by default those of {@code COMPOSE_PROFILES}. */
+  String[] profiles() default {};
 
   /** How long the services of the {@link #stack} may take to converge. */
   int awaitSeconds() default 120;
@@ -75,7 +79,10 @@ public @interface SwarmTest {
   @Target({})
   @Retention(RetentionPolicy.RUNTIME)
   @interface Image {
-    /** Such as {@code shop/orders:1}. */
+    /**
+     * Such as {@code shop/orders:1}. For the images of the {@link SwarmTest#stack} also the name
+     * without its tag, or the name of a service in the file.
+     */
     String name();
 
     /** An executable jar, as a path from the working directory. */

@@ -2,6 +2,7 @@ package io.swarm4j.junit;
 
 import io.swarm4j.Program;
 import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.internal.ProgramImages;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,9 +21,10 @@ final class TestPrograms {
     stack.ifPresent(
         file -> programs.putAll(ComposeFile.programs(List.of(file.file()), file.options())));
     for (SwarmTest.Image image : test.images()) {
+      programs.remove(image.name());
       programs.put(image.name(), program(image).withPorts(image.ports()));
     }
-    return programs;
+    return stack.map(file -> ProgramImages.byImage(file.stack(), programs)).orElse(programs);
   }
 
   private static Program program(SwarmTest.Image image) {

@@ -6,6 +6,7 @@ import io.swarm4j.RuntimeFactory;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.HostFacts;
 import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.formation.internal.MemberList;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.ProgramImages;
@@ -217,6 +218,15 @@ public final class SwarmNodeBuilder {
   /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
   public SwarmNodeBuilder image(String image, Program program) {
     programs.add(image, program);
+    return this;
+  }
+
+  /**
+   * Has the {@link io.swarm4j.StandIn}s on the class path run the images of a stack for which
+   * nothing else is registered. Needs the artifact {@code swarm-programs}.
+   */
+  public SwarmNodeBuilder standIns(Stack stack) {
+    programs.addStandIns(stack);
     return this;
   }
 

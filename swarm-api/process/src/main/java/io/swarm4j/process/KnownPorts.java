@@ -5,6 +5,7 @@ import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.PortSpec;
+import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -21,12 +22,31 @@ import org.jspecify.annotations.Nullable;
  * on this machine: where all tasks share an address, other ones stand for them.
  */
 final class KnownPorts {
+  private static final String NAME = "[A-Za-z0-9][\\w.-]*+";
+
+  /** Not a user with a password, which an at sign follows. */
   private static final Pattern HOST_AND_PORT =
-      Pattern.compile("(?<![\\w.-])([A-Za-z0-9][\\w.-]*):(\\d{1,5})(?!\\w)");
+      Pattern.compile(
+          "(?<=://)[^\\s/,]*@|(?<![\\w.-])(" + NAME + "):(\\d{1,5})(?!\\w|[^\\s/,;?]*@)");
+
+  /** A name without a port, where it can only be that of a host. */
+  private static final Pattern HOST =
+      Pattern.compile(
+          "(://(?:[^\\s/]*@)?+|(?<![\\w-])(?:-h +|--host[ =]|host=|nc(?: +-\\w+)* +)[\"']?|/dev/tcp/)("
+              + NAME
+              + ")(?![:@])");
+
+  /** The variables and options whose whole value is a host. */
+  private static final Pattern BEFORE_HOST =
+      Pattern.compile("-h|--host|\\w*HOST|\\w+_(HOSTNAME|SERVER|ADDR)");
+
+  private static final Pattern LOCALHOST =
+      Pattern.compile("(?<![\\w.-])(localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0)(?![\\w.-])");
   private static final int HIGHEST = 65_535;
 
   private final TaskContext context;
   private final boolean named;
+  private final boolean project;
   private final Set<Integer> own = new LinkedHashSet<>();
   private final @Nullable PortMap shared;
 
@@ -36,6 +56,7 @@ final class KnownPorts {
   KnownPorts(TaskContext context, ProcessImages.Entry image, boolean named) {
     this.context = context;
     this.named = named && !context.task().attachments().isEmpty();
+    this.project = this.named && ComposeProject.includes(context.service());
     this.shared = TaskAddresses.sharedBy(context);
     context.service().endpoint().ports().stream().map(PortSpec::target).forEach(own::add);
     own.addAll(context.service().task().container().exposedPorts());
@@ -63,23 +84,55 @@ final class KnownPorts {
     return new InetSocketAddress(TaskAddresses.first(context), onMachine(assigned(), port));
   }
 
-  /** The same text with each {@code host:port} as it is reached from here. */
-  String translate(String text) {
-    return shared == null && !named ? text : HOST_AND_PORT.matcher(text).replaceAll(this::reached);
+  /**
+   * The same text with each {@code host:port} as it is reached from here. In a Compose project,
+   * hosts without a port are replaced, too, and {@code localhost} beside the task is the task.
+   *
+   * @param before the name of its variable, or the argument before it
+   * @param beside whether it is for a further command, such as a health check
+   */
+  String translate(String before, String text, boolean beside) {
+    if (shared == null && !named) {
+      return text;
+    }
+    String reached = HOST_AND_PORT.matcher(text).replaceAll(found -> reached(found, beside));
+    if (!project || shared != null) {
+      return reached; // where all share an address, only a port tells tasks apart
+    } else if (BEFORE_HOST.matcher(before).matches() && reached.matches(NAME)) {
+      reached = address(reached);
+    }
+    reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(found.group(2)));
+    return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
   }
 
-  private String reached(MatchResult found) {
-    int port = Integer.parseInt(found.group(2));
-    List<Ip> addresses = port < 1 || port > HIGHEST ? List.of() : addresses(found.group(1), port);
+  private String reached(MatchResult found, boolean beside) {
+    int port = found.group(1) == null ? 0 : Integer.parseInt(found.group(2));
+    List<Ip> addresses = List.of();
+    if (port >= 1 && port <= HIGHEST) {
+      boolean local = found.group(1).equals("localhost") || found.group(1).equals("127.0.0.1");
+      if (!local) {
+        addresses = addresses(found.group(1));
+      } else if (own.contains(port) || (project && beside)) {
+        addresses = assigned().subList(0, 1);
+      }
+    }
     if (addresses.size() != 1) {
       return Matcher.quoteReplacement(found.group());
     }
     return (shared == null ? addresses.get(0) : "127.0.0.1") + ":" + onMachine(addresses, port);
   }
 
-  private List<Ip> addresses(String host, int port) {
-    if (host.equals("localhost") || host.equals("127.0.0.1")) {
-      return own.contains(port) ? assigned().subList(0, 1) : List.of();
+  private String address(String host) {
+    List<Ip> addresses = addresses(host);
+    return addresses.size() == 1 ? addresses.get(0).toString() : host;
+  }
+
+  /** The address of a service leads to a task only once that is healthy, so not to this one. */
+  private List<Ip> addresses(String host) {
+    if (project
+        && context.service().task().networks().stream()
+            .anyMatch(network -> network.aliases().contains(host))) {
+      return assigned().subList(0, 1);
     }
     return context
         .names()

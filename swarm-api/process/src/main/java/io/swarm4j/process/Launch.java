@@ -8,6 +8,7 @@ import io.swarm4j.internal.Folders;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.process.internal.TaskExtension;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +39,9 @@ final class Launch {
   private final TaskExtension extension;
   private final KnownPorts ports;
   private final Map<String, String> env;
+
+  /** The variables as placeholders stand for them. */
+  private final Map<String, String> placeholders = new LinkedHashMap<>();
 
   Launch(
       TaskContext context,
@@ -68,8 +73,13 @@ final class Launch {
     all.putAll(image.env());
     all.keySet().removeAll(spec().hiddenEnv());
     all.putAll(context.env());
-    String port = ports.toListenOn(all.get("PORT"), extension.hasOwnNetwork());
-    if (port != null) {
+    String given = all.get("PORT");
+    boolean asked = given != null && given.contains("${port}");
+    String port = ports.toListenOn(asked ? null : given, extension.hasOwnNetwork());
+    // A program with a network of its own may take its default from that variable's absence.
+    boolean unasked =
+        given == null && extension.hasOwnNetwork() && ComposeProject.includes(context.service());
+    if (port != null && !asked && !unasked) {
       all.put("PORT", port);
     }
     List<String> addresses =
@@ -84,23 +94,34 @@ final class Launch {
     all.put("SWARM_CONFIGS_DIR", folder.configs().toString());
     all.put("SWARM_VOLUMES_DIR", folder.volumes().toString());
     all.put(MarkedProcess.VARIABLE, mark);
-    Map<String, String> plain = Map.copyOf(all);
+    extension.prepare(all);
+    placeholders.putAll(all);
+    placeholders.compute("PORT", (name, any) -> port);
     all.replaceAll(
         (name, value) ->
             value.equals(context.env().getOrDefault(name, image.env().get(name)))
-                ? mapped(value, plain, !extension.hasOwnNetwork())
+                ? mapped(name, value, false)
                 : value);
     return all;
   }
 
-  /** A text of a command beside the task. */
-  private String mapped(String text) {
-    return mapped(text, env, true);
+  /**
+   * A text as a process of the task gets it.
+   *
+   * @param before the name of its variable, or the argument before it
+   * @param beside whether it is for a further command, such as a health check
+   */
+  private String mapped(String before, String text, boolean beside) {
+    String local = text.replace(FileTarget.SECRETS, folder.secrets() + "/");
+    boolean translated = beside || !extension.hasOwnNetwork();
+    return extension.expand(
+        translated ? ports.translate(before, local, beside) : local, placeholders);
   }
 
-  private String mapped(String text, Map<String, String> variables, boolean withPorts) {
-    String local = text.replace(FileTarget.SECRETS, folder.secrets() + "/");
-    return extension.expand(withPorts ? ports.translate(local) : local, variables);
+  private List<String> mapped(List<String> words, boolean beside) {
+    return IntStream.range(0, words.size())
+        .mapToObj(i -> mapped(i == 0 ? "" : words.get(i - 1), words.get(i), beside))
+        .toList();
   }
 
   /** Where the task listens on this machine when it listens on a port. */
@@ -119,7 +140,7 @@ final class Launch {
       return folder.work();
     }
     if (wanted.startsWith("/")) {
-      return Path.of(wanted);
+      return extension.workingDir(wanted);
     }
     try {
       return Folders.below(folder.work(), wanted);
@@ -142,7 +163,7 @@ final class Launch {
     if (words.isEmpty()) {
       throw failed("image " + spec().image() + " takes its command from the service: give one");
     }
-    return words.stream().map(word -> mapped(word, env, !extension.hasOwnNetwork())).toList();
+    return mapped(extension.words(words), false);
   }
 
   /**
@@ -151,9 +172,8 @@ final class Launch {
    * @throws TaskFailure if it cannot be started, with the command in its text
    */
   Process start() {
-    Map<String, String> variables = new LinkedHashMap<>(env);
-    List<String> command = extension.command(command(), variables);
-    NativeEncoding.OF_THIS_JVM.requireEncodable(command, variables);
+    List<String> command = extension.command(command());
+    NativeEncoding.OF_THIS_JVM.requireEncodable(command, env);
     Path dir = workingDir();
     if (!Files.isDirectory(dir) && dir.startsWith(folder.work())) {
       createDirectory(dir);
@@ -165,7 +185,7 @@ final class Launch {
       throw failed("no such command: " + command.get(0) + " (PATH is " + env.get("PATH") + ")");
     }
     try {
-      ProcessBuilder builder = builder(command, variables);
+      ProcessBuilder builder = builder(command);
       return spec().openStdin()
           ? builder.start()
           : builder.redirectInput(NULL_DEVICE.toFile()).start();
@@ -191,27 +211,26 @@ final class Launch {
    * @param terminal what it runs on, if the spec asks for one
    */
   Optional<ProcessBuilder> beside(ExecSpec spec, @Nullable PseudoTerminal terminal) {
-    List<String> words = spec.command().stream().map(this::mapped).toList();
+    List<String> words = mapped(spec.command(), true);
     NativeEncoding.OF_THIS_JVM.requireEncodable(words, spec.env());
     if (find(words.get(0)).isEmpty()) {
       return Optional.empty();
     }
-    ProcessBuilder builder =
-        builder(terminal == null ? words : terminal.wrap(words, spec.size()), env);
+    ProcessBuilder builder = builder(terminal == null ? words : terminal.wrap(words, spec.size()));
     if (terminal != null) {
       builder.environment().putIfAbsent("TERM", "xterm");
     }
-    spec.env().forEach((name, value) -> set(builder, name, mapped(value)));
+    spec.env().forEach((name, value) -> set(builder, name, mapped(name, value, true)));
     if (spec.workingDir() != null) {
       builder.directory(workingDir().resolve(spec.workingDir()).toFile());
     }
     return Optional.of(builder);
   }
 
-  private ProcessBuilder builder(List<String> command, Map<String, String> variables) {
+  private ProcessBuilder builder(List<String> command) {
     ProcessBuilder builder = new ProcessBuilder(wrapped(command)).directory(workingDir().toFile());
     builder.environment().clear();
-    variables.forEach((name, value) -> set(builder, name, value));
+    env.forEach((name, value) -> set(builder, name, value));
     return builder;
   }
 

@@ -37,6 +37,7 @@ final class ProbeCommandCheck {
 
   private final ContainerSpec spec;
   private final Set<String> callbacks;
+  private final Set<String> ofImage;
   private final String path;
   private final List<Fault> faults = new ArrayList<>();
 
@@ -45,9 +46,15 @@ final class ProbeCommandCheck {
    *
    * @param imageEnv the variables of its image
    * @param callbacks the checks that its tasks can name
+   * @param ofImage the commands that its image brings along
    */
-  ProbeCommandCheck(ContainerSpec spec, Map<String, String> imageEnv, Set<String> callbacks) {
+  ProbeCommandCheck(
+      ContainerSpec spec,
+      Map<String, String> imageEnv,
+      Set<String> callbacks,
+      Set<String> ofImage) {
     this.spec = spec;
+    this.ofImage = ofImage;
     this.callbacks = callbacks;
     this.path = spec.env().getOrDefault("PATH", imageEnv.getOrDefault("PATH", Executables.PATH));
   }
@@ -87,6 +94,12 @@ final class ProbeCommandCheck {
   private boolean mayComeWithTheTask(String name) {
     boolean relative = name.contains("/") && !name.startsWith("/");
     return relative
+        || ofImage.contains(name)
+        || spec.mounts().stream()
+            .anyMatch(
+                mount ->
+                    !mount.target().equals(mount.source())
+                        && Path.of(name).startsWith(mount.target()))
         || path.contains("{{")
         || spec.payloads().stream().map(PayloadReference::path).anyMatch(name::equals);
   }

@@ -112,6 +112,7 @@ final class ProcessContainer extends SteppedContainer {
           folder.create(context.files(), spec().mounts());
           extension = runtime.extend(context, folder);
           extension.onProgress(progress);
+          image = found.withPorts(extension.ports(found.ports()));
           return null;
         });
   }
@@ -172,7 +173,7 @@ final class ProcessContainer extends SteppedContainer {
 
   private void ended(Process leader, CompletableFuture<Void> output) {
     TaskCgroup group = cgroup;
-    runtime.tree().killRemains(leader.pid(), mark);
+    boolean abandoned = runtime.tree().killRemains(leader.pid(), mark);
     if (group != null) {
       List<Long> members = group.pids();
       runtime.tree().killAll(other -> members.contains(other.pid()));
@@ -185,7 +186,8 @@ final class ProcessContainer extends SteppedContainer {
     log.end();
     hasEnded(
         extension.explain(
-            new Exit(leader.exitValue(), outOfMemory, outOfMemory ? "out of memory" : "")));
+            new Exit(leader.exitValue(), outOfMemory, outOfMemory ? "out of memory" : ""),
+            abandoned));
   }
 
   private void awaitOutput(CompletableFuture<Void> output) {

@@ -60,7 +60,11 @@ public final class ProcessImages {
       @Nullable String workingDir,
       List<Integer> ports,
       @Nullable String stopSignal,
-      Optional<HealthCheck> health) {}
+      Optional<HealthCheck> health) {
+    Entry withPorts(List<Integer> other) {
+      return new Entry(command, args, env, workingDir, other, stopSignal, health);
+    }
+  }
 
   /** Collects images. */
   public static final class Builder {

@@ -112,8 +112,12 @@ public final class ProcessRuntime implements Runtime {
 
   @Override
   public Container create(TaskContext task) {
-    Unsupported.check(task);
+    Unsupported.check(task, extension != null);
     TaskFolder folder = data.task(task.task().id(), task.scope());
+    if (extension != null) {
+      folder =
+          new TaskFolder(folder.disk(), folder.memory(), extension.volumes(task, folder.volumes()));
+    }
     TaskLog log = new TaskLog(new RotatingLog(folder.log(), logFileBytes, logFiles), time, work);
     ProcessContainer container =
         new ProcessContainer(task, this, loop, work, folder, log, data.mark(task.task().id()));
@@ -126,7 +130,12 @@ public final class ProcessRuntime implements Runtime {
     ProcessImages.Entry image = images.find(spec.image());
     return image == null
         ? List.of()
-        : new ProbeCommandCheck(spec, image.env(), callbacks.keySet()).faults();
+        : new ProbeCommandCheck(
+                spec,
+                image.env(),
+                callbacks.keySet(),
+                extension == null ? Set.of() : extension.commands(spec.image()))
+            .faults();
   }
 
   @Override

@@ -78,19 +78,20 @@ final class ProcessTree {
    * Kills what is left of a task whose first process has just ended.
    *
    * @param leader the number that this process had
+   * @return whether anything was left
    */
-  void killRemains(long leader, String mark) {
-    killAll(process -> process.session() == leader || process.mark().equals(mark));
+  boolean killRemains(long leader, String mark) {
+    return killAll(process -> process.session() == leader || process.mark().equals(mark));
   }
 
-  /** Kills all processes that match, and those that they start meanwhile. */
-  void killAll(Predicate<MarkedProcess> condition) {
+  /** Kills all that match, and those that they start meanwhile; returns whether there were any. */
+  boolean killAll(Predicate<MarkedProcess> condition) {
     long self = ProcessHandle.current().pid();
     for (int round = 0; round < MOST_ROUNDS; round++) {
       List<MarkedProcess> left =
           scan().stream().filter(condition).filter(process -> process.pid() != self).toList();
       if (left.isEmpty()) {
-        return;
+        return round > 0;
       }
       List<ProcessHandle> handles =
           left.stream().flatMap(process -> ProcessHandle.of(process.pid()).stream()).toList();
@@ -100,6 +101,7 @@ final class ProcessTree {
       }
     }
     LOG.warn("some processes of a task cannot be killed");
+    return true;
   }
 
   /** Java takes 300 ms to notice the end of a process that is not its child, if it is reaped. */

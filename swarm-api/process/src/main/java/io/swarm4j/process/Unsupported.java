@@ -4,26 +4,69 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Privileges;
+import io.swarm4j.model.internal.ComposeProject;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Refuses what a plain process cannot be given, rather than run it without. */
 final class Unsupported {
+  private static final Logger LOG = LoggerFactory.getLogger(Unsupported.class);
   private static final Pattern VOLUME_NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]*");
 
   private Unsupported() {}
 
   /**
-   * Looks at all of a task's wishes.
+   * Looks at all of a task's wishes. A program of a Compose project only stands in for a container,
+   * and runs without those settings of one that a process cannot have.
    *
+   * @param program whether the task is a program, which finds its mounts by itself
    * @throws io.swarm4j.model.InvalidSpecException with everything that cannot be had
    */
-  static void check(TaskContext task) {
+  static void check(TaskContext task, boolean program) {
     ContainerSpec spec = task.service().task().container();
     Check check = Check.of("task.container");
+    checkSettings(spec, check);
+    if (program && ComposeProject.includes(task.service())) {
+      try {
+        check.orThrow();
+      } catch (InvalidSpecException lacking) {
+        LOG.warn(
+            "task={} is a program, and runs without {}",
+            task.name(),
+            lacking.faults().stream().map(Fault::path).toList());
+        check = Check.of("task.container");
+      }
+    }
+    for (Mount mount : spec.mounts()) {
+      unless(
+          check,
+          isOwnPath(mount) || isFolder(mount) || (program && isPlace(mount)),
+          "mounts",
+          mount.target(),
+          program
+              ? "bind mounts, tmpfs, and local volumes without options"
+              : "named volumes without options, which stand below SWARM_VOLUMES_DIR, and bind mounts of a"
+                  + " path onto itself: a process sees the files of its host");
+    }
+    check.orThrow();
+  }
+
+  private static boolean isPlace(Mount mount) {
+    return mount.type() == Mount.MountType.BIND
+        || mount.type() == Mount.MountType.TMPFS
+        || (mount.type() == Mount.MountType.VOLUME && mount.source() == null)
+        || (mount.isLocalData()
+            && VOLUME_NAME.matcher(String.valueOf(mount.source())).matches()
+            && mount.driverOptions().isEmpty());
+  }
+
+  private static void checkSettings(ContainerSpec spec, Check check) {
     unless(
         check,
         isOwnUser(spec.user()),
@@ -42,16 +85,6 @@ final class Unsupported {
         "privileges",
         spec.privileges(),
         "those of this JVM");
-    for (Mount mount : spec.mounts()) {
-      unless(
-          check,
-          isOwnPath(mount) || isFolder(mount),
-          "mounts",
-          mount.target(),
-          "named volumes without options, which stand below SWARM_VOLUMES_DIR, and bind mounts of a"
-              + " path onto itself: a process sees the files of its host");
-    }
-    check.orThrow();
   }
 
   private static boolean isOwnPath(Mount mount) {

@@ -11,6 +11,7 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNodeBuilder;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.time.RealTime;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import picocli.CommandLine.TypeConversionException;
 
 /** What runs the tasks of a node. */
 final class RuntimeOptions {
+  private static final String DEFAULT_ENGINE = "unix:///var/run/docker.sock";
 
   @Option(
       names = "--runtime",
@@ -37,7 +39,7 @@ final class RuntimeOptions {
   @Option(
       names = "--docker-host",
       paramLabel = "ADDR",
-      defaultValue = "unix:///var/run/docker.sock",
+      defaultValue = DEFAULT_ENGINE,
       converter = Readers.Engine.class,
       description = "The engine that runs containers with --runtime docker (default: its socket).")
   private String dockerHost = "";
@@ -64,6 +66,12 @@ final class RuntimeOptions {
   private DataPlaneKind dataPlane = DataPlaneKind.USER_SPACE;
 
   @Mixin private AdmissionOptions admission = new AdmissionOptions();
+
+  /** Whether the engine is to be found at a socket that does not exist. */
+  boolean lacksDefaultEngine() {
+    return dockerHost.equals(DEFAULT_ENGINE)
+        && !Files.exists(Path.of(URI.create(DEFAULT_ENGINE).getPath()));
+  }
 
   /** Uses no Docker Engine, unless an option asks for containers. */
   void withoutEngineByDefault() {

@@ -5,6 +5,7 @@ import io.swarm4j.compose.ComposeFile;
 import io.swarm4j.compose.ComposeOptions;
 import io.swarm4j.compose.Stack;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +29,13 @@ public final class StackFiles {
       description = "Name of the stack (default: that of the first file).")
   private @Nullable String stack;
 
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description =
+          "Enables the services of a profile, as docker compose does (default: those of COMPOSE_PROFILES).")
+  private List<String> profiles = new ArrayList<>();
+
   /** The name of the stack; without a file, one for the swarm. */
   public String name() {
     return stack != null ? stack : files.isEmpty() ? "swarm" : nameOf(files.get(0));
@@ -40,12 +48,19 @@ public final class StackFiles {
    * @throws io.swarm4j.model.SwarmException with all faults and their lines
    */
   public @Nullable Stack read() {
-    return files.isEmpty() ? null : read(files, name());
+    return files.isEmpty() ? null : ComposeFile.read(files, options());
   }
 
   /** The programs that the files name, by image. */
   Map<String, Program> programs() {
-    return files.isEmpty() ? Map.of() : ComposeFile.programs(files, options(name()));
+    return files.isEmpty() ? Map.of() : ComposeFile.programs(files, options());
+  }
+
+  private ComposeOptions options() {
+    return options(name()).toBuilder()
+        .meaning(ComposeOptions.Meaning.DETECTED)
+        .profiles(profiles)
+        .build();
   }
 
   private static ComposeOptions options(String name) {

@@ -7,6 +7,7 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.docker.SwarmSocket;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
+import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
@@ -59,7 +60,8 @@ final class UpCommand implements Callable<Integer> {
       names = "--jar",
       paramLabel = "IMAGE=FILE",
       description =
-          "Runs an executable jar in place of an image, as x-program does in a compose file. A stack"
+          "Runs an executable jar in place of an image, or of that of a service, as x-program does in a"
+              + " compose file. A stack"
               + " of such programs needs no Docker Engine.")
   private Map<String, Path> jars = new LinkedHashMap<>();
 
@@ -72,7 +74,12 @@ final class UpCommand implements Callable<Integer> {
     Stack stack = files.read();
     Map<String, Program> programs = new LinkedHashMap<>(files.programs());
     jars.forEach((image, jar) -> programs.put(image, Program.jar(jar)));
-    if (stack != null && !programs.isEmpty() && areAllPrograms(stack, programs)) {
+    Map<String, Program> byImage =
+        stack == null ? programs : ProgramImages.byImage(stack, programs);
+    if (stack != null
+        && (runtime.lacksDefaultEngine()
+            ? ProgramImages.canRunAny(stack, byImage)
+            : !byImage.isEmpty() && areAllPrograms(stack, byImage))) {
       runtime.withoutEngineByDefault();
     }
     monitor.check();
@@ -82,7 +89,7 @@ final class UpCommand implements Callable<Integer> {
     TemporaryFolder.sweep(runtime.engine(JvmImages.NONE));
     try (EndSignal signal = new EndSignal();
         TemporaryFolder folder = data == null ? TemporaryFolder.create() : null) {
-      run(stack, programs, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
+      run(stack, byImage, folder == null ? Objects.requireNonNull(data) : folder.path(), signal);
     }
     return 0;
   }
@@ -100,6 +107,9 @@ final class UpCommand implements Callable<Integer> {
     SwarmNodeBuilder builder =
         SwarmNode.builder(directory).listen("127.0.0.1:0").publishOnLocalhost(true);
     programs.forEach(builder::image);
+    if (stack != null && runtime.engine(JvmImages.NONE) == null) {
+      builder.standIns(stack);
+    }
     SwarmSocket forTasks = engine == null ? null : runtime.swarmSocket(directory, JvmImages.NONE);
     runtime.applyTo(builder, directory, JvmImages.NONE, forTasks);
     try (SwarmNode node = builder.start()) {

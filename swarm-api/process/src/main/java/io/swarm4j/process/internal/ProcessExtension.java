@@ -3,6 +3,7 @@ package io.swarm4j.process.internal;
 import io.swarm4j.agent.TaskContext;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 
 /** Changes how a process runtime runs its tasks. Thread-safe; its methods may block. */
 public interface ProcessExtension extends AutoCloseable {
@@ -17,6 +18,16 @@ public interface ProcessExtension extends AutoCloseable {
    * @throws io.swarm4j.agent.TaskFailure if the task cannot run
    */
   TaskExtension extend(TaskContext task, Path folder) throws IOException;
+
+  /** Where the volumes of a task stand, given where those of its node and scope do. */
+  default Path volumes(TaskContext task, Path own) {
+    return own;
+  }
+
+  /** The names of the commands that an image brings along. */
+  default Set<String> commands(String image) {
+    return Set.of();
+  }
 
   /** The runtime has ended all its tasks. */
   @Override

@@ -4,6 +4,7 @@ import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.model.Reason;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -20,13 +21,31 @@ public interface TaskExtension extends AutoCloseable {
     return false;
   }
 
+  /** The task's command, given the one that follows from its image and service. */
+  default List<String> words(List<String> usual) {
+    return usual;
+  }
+
+  /** The ports that the task's command listens on, given those of its image. */
+  default List<Integer> ports(List<Integer> ofImage) {
+    return ofImage;
+  }
+
+  /** Completes the variables of all the task's processes, before they are expanded. */
+  default void prepare(Map<String, String> env) {}
+
+  /** Where the task's working directory is on this machine, given its absolute path. */
+  default Path workingDir(String path) {
+    return Path.of(path);
+  }
+
   /** An argument or the value of a variable as the task gets it, given all its variables. */
   default String expand(String text, Map<String, String> env) {
     return text;
   }
 
-  /** The command that starts the task; may add to its environment. */
-  default List<String> command(List<String> words, Map<String, String> env) {
+  /** The words that start the task, given its expanded command. */
+  default List<String> command(List<String> words) {
     return words;
   }
 
@@ -54,8 +73,12 @@ public interface TaskExtension extends AutoCloseable {
   /** See {@link io.swarm4j.agent.Container#onProgress}. */
   default void onProgress(Consumer<Reason> listener) {}
 
-  /** How the task has ended, once its output is complete. */
-  default Exit explain(Exit exit) {
+  /**
+   * How the task has ended, once its output is complete.
+   *
+   * @param abandoned whether its first process has left others behind, which were killed
+   */
+  default Exit explain(Exit exit, boolean abandoned) {
     return exit;
   }
 

@@ -44,15 +44,11 @@ final class AgentServer implements AutoCloseable {
             + HexFormat.of().toHexDigits(chance.nextLong());
   }
 
-  TaskNetwork network() {
-    return network;
-  }
-
   /** Begins to listen, and returns the agent's settings. */
   String open() throws IOException {
     ServerSocket listener = new ServerSocket(0, BACKLOG, MACHINE);
     sockets.accept(listener, this::serve);
-    network.open();
+
     return String.join(
         " ",
         "" + listener.getLocalPort(),
@@ -146,6 +142,5 @@ final class AgentServer implements AutoCloseable {
   @Override
   public void close() {
     sockets.close();
-    network.close();
   }
 }

@@ -1,6 +1,5 @@
 package io.swarm4j.programs.internal;
 
-import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.internal.ProgramSpec.Kind;
 import java.io.File;
@@ -58,7 +57,7 @@ final class JavaCommand {
    *
    * @return the first options of that JVM, which the program's own override
    */
-  static List<String> prepare(ProgramSpec program, Path folder) throws IOException {
+  static List<String> prepare(ProgramSpec program, Path folder, Path temporary) throws IOException {
     Path home = home(program);
     if (!Files.isExecutable(home.resolve("bin/java"))) {
       throw ProgramTask.failure(home + " has no bin/java: name the folder of a JDK as Java home");
@@ -76,12 +75,15 @@ final class JavaCommand {
       throw ProgramTask.failure(
           "the Java agent cannot attach to the JDK in " + home + ": " + unfit.getMessage());
     }
-    Path agent = Files.write(folder.resolve("agent.jar"), content);
+    Path agent = folder.resolve("agent-" + Integer.toHexString(home.hashCode()) + ".jar");
+    if (!Files.exists(agent)) {
+      Files.write(agent, content);
+    }
     options.addAll(
         List.of(
             "-Xbootclasspath/a:" + agent,
             "-javaagent:" + agent + "=" + agent,
-            "-Djava.io.tmpdir=" + Folders.createPrivate(folder.resolve("tmp")),
+            "-Djava.io.tmpdir=" + temporary,
             "-XX:+PerfDisableSharedMem", // else a JVM that is killed leaves a file in /tmp
             "-Dsun.net.inetaddr.ttl=0", // as the swarm's name server says of tasks
             "-Dreactor.netty.native=false",
@@ -133,7 +135,8 @@ final class JavaCommand {
             .collect(Collectors.joining(File.pathSeparator));
     String quoted = '"' + path.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
     Charset ofLauncher = Charset.forName(System.getProperty("native.encoding", "UTF-8"));
-    return Files.writeString(folder.resolve("class-path"), "-cp " + quoted, ofLauncher);
+    return Files.writeString(
+        Files.createTempFile(folder, "class-path", ""), "-cp " + quoted, ofLauncher);
   }
 
   private static List<Path> jarsIn(Path folder) throws IOException {

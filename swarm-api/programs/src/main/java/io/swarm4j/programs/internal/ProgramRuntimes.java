@@ -11,6 +11,7 @@ import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.ProcessImages;
 import io.swarm4j.process.ProcessRuntime;
 import io.swarm4j.process.internal.ProcessExtension;
@@ -24,9 +25,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,10 +45,13 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   private final Map<String, ProgramSpec> programs;
   private final @Nullable Path directory;
 
-  /** The Java programs of all these nodes, by each of their addresses. */
+  /** The programs of all these nodes, by each of their addresses. */
   private final Map<Ip, TaskNetwork> peers = new ConcurrentHashMap<>();
 
   private @Nullable Path temporary;
+
+  /** The folder of the first node, which has the volumes of Compose projects for all nodes. */
+  private @Nullable Path first;
 
   ProgramRuntimes(Map<String, ProgramSpec> programs, @Nullable Path directory) {
     this.programs = programs;
@@ -61,8 +67,13 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     Path folder = root.resolve("node-" + URLEncoder.encode(node.name(), StandardCharsets.UTF_8));
     return ProcessRuntime.builder(time, folder)
         .images(images())
-        .extension(new OfNode(time, directory == null ? List.of(root) : List.of()))
+        .extension(new OfNode(time, directory == null ? List.of(root) : List.of(), first(folder)))
         .build();
+  }
+
+  private synchronized Path first(Path folder) {
+    first = Objects.requireNonNullElse(first, folder.toAbsolutePath());
+    return first;
   }
 
   private synchronized Path root() {
@@ -96,6 +107,9 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
                     image.env("PATH", path);
                   }
                   program.env().forEach(image::env);
+                  if (program.stopSignal() != null) {
+                    image.stopSignal(program.stopSignal());
+                  }
                 }));
     return images.build();
   }
@@ -112,13 +126,14 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
   }
 
   private final class OfNode implements ProcessExtension {
-    private final Time time;
     private final List<Path> folders;
-    private final Guard guard = new Guard();
+    private final Path first;
+    private final ProgramHost host;
 
-    OfNode(Time time, List<Path> folders) {
-      this.time = time;
+    OfNode(Time time, List<Path> folders, Path first) {
       this.folders = folders;
+      this.first = first;
+      this.host = new ProgramHost(time, new Guard(), new ShortPaths(), peers);
     }
 
     @Override
@@ -126,19 +141,35 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
       List<Path> all = new ArrayList<>(folders);
       all.add(memory);
       all.add(OwnedFolders.record(memory));
-      guard.start(all);
+      host.shortPaths().folder().ifPresent(all::add);
+      host.guard().start(all);
     }
 
     @Override
     public TaskExtension extend(TaskContext task, Path folder) throws IOException {
       String image = ImageNames.normalized(task.service().task().container().image());
-      return ProgramTask.prepare(
-          task, Objects.requireNonNull(programs.get(image)), folder, time, guard, peers);
+      return new ProgramTask(task, Objects.requireNonNull(programs.get(image)), folder, host);
+    }
+
+    @Override
+    public Path volumes(TaskContext task, Path own) {
+      return ComposeProject.includes(task.service()) && task.scope() == null
+          ? first.resolve("volumes")
+          : own;
+    }
+
+    @Override
+    public Set<String> commands(String image) {
+      ProgramSpec program = programs.get(ImageNames.normalized(image));
+      Set<String> names = new HashSet<>(program == null ? Set.of() : program.commands().keySet());
+      names.addAll(names.stream().map(Invocation::fileName).toList());
+      return names;
     }
 
     @Override
     public void close() {
-      guard.close();
+      host.guard().close();
+      host.shortPaths().close();
     }
   }
 }

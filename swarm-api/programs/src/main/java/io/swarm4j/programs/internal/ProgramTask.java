@@ -3,11 +3,11 @@ package io.swarm4j.programs.internal;
 import io.swarm4j.agent.Container.Exit;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.ProgramSpec;
-import io.swarm4j.internal.ProgramSpec.Kind;
-import io.swarm4j.model.Ip;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.programs.internal.agent.Premain;
 import io.swarm4j.programs.internal.agent.Settings;
@@ -15,17 +15,22 @@ import io.swarm4j.time.Time;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A task that runs a program: starts Java with the agent, and says why a program has failed. */
@@ -39,6 +44,9 @@ final class ProgramTask implements TaskExtension {
   private static final String TELL_ADDRESS =
       "have it listen on ${address} and ${port}, since tasks share this machine";
 
+  private static final String DAEMON =
+      "the program has gone into the background, but a task ends with its first process: keep it in the foreground";
+
   /** How long a port stays closed before the task's status says more; then twice as long. */
   private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
 
@@ -46,11 +54,22 @@ final class ProgramTask implements TaskExtension {
   private static final Duration AT_ONCE = Duration.ofSeconds(10);
 
   private final TaskContext context;
+  private final ProgramHost host;
   private final Time time;
-  private final Guard guard;
+  private final Invocation invocation;
   private final TaskPaths paths;
+  private final ImageCommands commands;
+  private final Path temporary;
   private final List<String> jvmOptions;
+
+  /** Paths that are meant on this machine, whatever is mounted. */
+  private final Set<String> ofMachine = new HashSet<>();
+
+  private final TaskNetwork network;
+
+  /** Null if neither the program nor a command of its image is Java. */
   private final @Nullable AgentServer agent;
+
   private final boolean serves;
   private final LastLines lastLines = new LastLines();
   private volatile Consumer<Reason> progress = reason -> {};
@@ -62,46 +81,50 @@ final class ProgramTask implements TaskExtension {
   private Duration patience = FIRST_PATIENCE;
   private String reported = "";
 
-  private ProgramTask(
-      TaskContext context,
-      ProgramSpec program,
-      Time time,
-      Guard guard,
-      List<String> jvmOptions,
-      @Nullable AgentServer agent) {
+  /** Prepares a task in its folder. Blocks. */
+  ProgramTask(TaskContext context, ProgramSpec image, Path folder, ProgramHost host)
+      throws IOException {
+    if (image.missing() != null) {
+      String name = context.service().task().container().image();
+      throw new TaskFailure(new Reason.Image(name, image.missing()), image.missing());
+    }
     this.context = context;
-    this.time = time;
-    this.guard = guard;
-    this.paths = new TaskPaths(context);
-    this.jvmOptions = jvmOptions;
-    this.agent = agent;
+    this.host = host;
+    this.time = host.time();
+    this.invocation = Invocation.of(image, context.service());
+    this.paths = new TaskPaths(context, folder);
+    this.commands = new ImageCommands(image.commands(), folder);
+    this.temporary = host.shortPaths().of(Folders.createPrivate(folder.resolve("tmp")));
+    try {
+      this.jvmOptions =
+          invocation.isJava()
+              ? JavaCommand.prepare(invocation.program(), folder, temporary)
+              : List.of();
+    } catch (IOException | RuntimeException unfit) {
+      host.shortPaths().release(temporary);
+      throw unfit;
+    }
+    ofMachine.add(System.getenv("PATH"));
+    Stream.concat(Stream.of(image), image.commands().values().stream())
+        .flatMap(program -> Stream.of(program.words().get(0), JavaCommand.words(program).get(0)))
+        .filter(word -> word.startsWith("/") && Files.exists(Path.of(word)))
+        .forEach(ofMachine::add);
+    this.network = new TaskNetwork(context, invocation.program().externalNames(), host.peers());
+    this.agent = invocation.isJava() || commands.hasJava() ? new AgentServer(network, time) : null;
+    // A service of a project that runs once may be a client, whose image declares a port.
+    boolean declared =
+        !invocation.program().ports().isEmpty()
+            && !(ComposeProject.includes(context.service()) && !restartsAlways());
     this.serves =
         !context.service().mode().isJob()
-            && !(program.ports().isEmpty()
-                && context.service().task().container().exposedPorts().isEmpty()
-                && context.service().endpoint().ports().isEmpty());
+            && (declared
+                || !context.service().task().container().exposedPorts().isEmpty()
+                || !context.service().endpoint().ports().isEmpty());
   }
 
-  /**
-   * Prepares a task. One whose service replaces the image's command runs that without the agent.
-   *
-   * @param peers the Java programs of the swarm in this JVM, by address
-   */
-  static ProgramTask prepare(
-      TaskContext context,
-      ProgramSpec program,
-      Path folder,
-      Time time,
-      Guard guard,
-      Map<Ip, TaskNetwork> peers)
-      throws IOException {
-    if (program.kind() == Kind.COMMAND
-        || !context.service().task().container().command().isEmpty()) {
-      return new ProgramTask(context, program, time, guard, List.of(), null);
-    }
-    List<String> options = JavaCommand.prepare(program, folder);
-    TaskNetwork network = new TaskNetwork(context, program.externalNames(), peers);
-    return new ProgramTask(context, program, time, guard, options, new AgentServer(network, time));
+  private boolean restartsAlways() {
+    return context.service().task().effectiveRestart().condition()
+        == RestartPolicy.RestartCondition.ANY;
   }
 
   static TaskFailure failure(String text) {
@@ -110,25 +133,68 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public boolean hasOwnNetwork() {
-    return agent != null;
+    return invocation.isJava();
+  }
+
+  @Override
+  public List<String> words(List<String> usual) {
+    return invocation.words();
+  }
+
+  @Override
+  public List<Integer> ports(List<Integer> ofImage) {
+    return invocation.program().ports();
+  }
+
+  @Override
+  public Path workingDir(String path) {
+    return paths.workingDir(path);
+  }
+
+  @Override
+  public void prepare(Map<String, String> env) {
+    try {
+      paths.prepare(env, commands.places());
+      if (!commands.commands().isEmpty()) {
+        String searchPath = env.getOrDefault("PATH", "");
+        commands.write(temporary, searchPath, text -> expand(text, withPort(env)));
+        env.put("PATH", commands.bin() + ":" + searchPath);
+        invocation
+            .program()
+            .env()
+            .forEach((name, value) -> env.putIfAbsent(name, expand(value, withPort(env))));
+      }
+    } catch (IOException failure) {
+      throw failure("the files of the task cannot be prepared: " + failure);
+    }
+    env.putIfAbsent("TMPDIR", temporary.toString());
+    if (agent != null) {
+      try {
+        env.put(Settings.VARIABLE, agent.open());
+      } catch (IOException failure) {
+        throw failure("the Java agent needs a port of 127.0.0.1: " + failure.getMessage());
+      }
+    }
+    if (invocation.isJava()) {
+      env.replace("HOSTNAME", context.hostname(), network.hostName());
+    }
+    network.open(invocation.isJava());
+  }
+
+  /** For the commands of an image, which a task may have without having a port. */
+  private static Map<String, String> withPort(Map<String, String> env) {
+    Map<String, String> all = new HashMap<>(env);
+    all.putIfAbsent("PORT", "");
+    return all;
   }
 
   @Override
   public String expand(String text, Map<String, String> env) {
-    return paths.expand(text, env);
+    return ofMachine.contains(text) ? text : paths.expand(text, env);
   }
 
   @Override
-  public List<String> command(List<String> words, Map<String, String> env) {
-    if (agent == null) {
-      return words;
-    }
-    try {
-      env.put(Settings.VARIABLE, agent.open());
-    } catch (IOException failure) {
-      throw failure("the Java agent needs a port of 127.0.0.1: " + failure.getMessage());
-    }
-    env.replace("HOSTNAME", context.hostname(), agent.network().hostName());
+  public List<String> command(List<String> words) {
     List<String> all = new ArrayList<>(words);
     all.addAll(1, jvmOptions);
     return all;
@@ -136,7 +202,7 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public synchronized void started(Process started) {
-    guard.add(started.pid());
+    host.guard().add(started.pid());
     leader = started;
     start = time.now();
     nextReport = start.plus(patience);
@@ -169,7 +235,7 @@ final class ProgramTask implements TaskExtension {
           "the program listens on port "
               + place.getPort()
               + " of the wildcard address"
-              + (agent == null ? "" : " with native code, which the Java agent does not see")
+              + (!invocation.isJava() ? "" : " with native code, which the Java agent does not see")
               + ": "
               + TELL_ADDRESS;
       process.destroyForcibly();
@@ -182,7 +248,7 @@ final class ProgramTask implements TaskExtension {
       return;
     }
     nextReport = time.now().plus(patience);
-    List<Integer> others = agent == null ? List.of() : agent.network().ports();
+    List<Integer> others = network.ports();
     String text = (others.isEmpty() ? "" : "it has opened " + others + ", and ") + lastLines;
     if (!text.equals(reported)) { // each report is a write to the swarm's state
       reported = text;
@@ -193,9 +259,7 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public void onPort(Consumer<Integer> listener) {
-    if (agent != null) {
-      agent.network().onPort(listener);
-    }
+    network.onPort(listener);
   }
 
   @Override
@@ -204,19 +268,23 @@ final class ProgramTask implements TaskExtension {
   }
 
   @Override
-  public Exit explain(Exit exit) {
-    boolean early = serves && !listened && (agent == null || agent.network().ports().isEmpty());
-    boolean atOnce =
-        !serves
-            && !context.service().mode().isJob()
-            && context.service().task().effectiveRestart().condition()
-                == RestartPolicy.RestartCondition.ANY
-            && time.now().isBefore(start.plus(AT_ONCE));
-    if (exit.outOfMemory() || (exit.code() == 0 && !early && !atOnce)) {
+  public Exit explain(Exit exit, boolean abandoned) {
+    boolean early = serves && !listened && network.ports().isEmpty();
+    boolean job = context.service().mode().isJob();
+    boolean soon = time.now().isBefore(start.plus(AT_ONCE));
+    boolean atOnce = !serves && !job && restartsAlways() && soon;
+    boolean daemon =
+        abandoned
+            && exit.code() == 0
+            && !job
+            && (early
+                || atOnce
+                || (soon && (serves || ComposeProject.includes(context.service()))));
+    if (exit.outOfMemory() || (exit.code() == 0 && !early && !atOnce && !daemon)) {
       return exit;
     }
     String lines = lastLines.toString();
-    String known = cause(lines, early);
+    String known = daemon ? DAEMON : cause(lines, early);
     String cause = known.isEmpty() && exit.code() == 0 ? "the program has ended at once" : known;
     String text = (cause.isEmpty() ? "" : cause + "; ") + lines;
     return exit.code() == 0
@@ -237,11 +305,11 @@ final class ProgramTask implements TaskExtension {
           + ": name a newer JDK with Program.withJavaHome";
     } else if (lines.contains(Premain.FAILURE)) {
       return "the program does not run without the Java agent";
-    } else if (agent != null && lines.contains("Could not find or load main class")) {
+    } else if (invocation.isJava() && lines.contains("Could not find or load main class")) {
       return "the program's main class is not on its class path: correct the name, or build it";
     } else if (early
         && lines.toLowerCase(Locale.ROOT).matches("(?s).*(already in use|eaddrinuse).*")) {
-      return agent == null
+      return !invocation.isJava()
           ? "the program's port is taken, as it is for a program that binds the wildcard address: "
               + TELL_ADDRESS
           : "the program's port is taken: end the program of this machine that listens on it";
@@ -253,10 +321,12 @@ final class ProgramTask implements TaskExtension {
   public void close() {
     Process process = leader;
     if (process != null) {
-      guard.remove(process.pid());
+      host.guard().remove(process.pid());
     }
     if (agent != null) {
       agent.close();
     }
+    network.close();
+    host.shortPaths().release(temporary);
   }
 }

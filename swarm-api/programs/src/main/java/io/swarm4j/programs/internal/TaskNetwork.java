@@ -8,6 +8,7 @@ import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerHostName;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.programs.internal.agent.Settings;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -24,7 +25,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network as one Java program sees it: names, and where its traffic has to go on this machine.
+ * The network as one program sees it: names, and where its traffic has to go on this machine.
  *
  * <p>A socket binds one address, so a program listens on the first address of its task, and other
  * programs know it by that one on all its networks. Thread-safe; blocks.
@@ -63,11 +64,15 @@ final class TaskNetwork {
             : TaskAddresses.of(context).stream().map(Ip::of).toList();
   }
 
-  /** The program is about to start. */
-  void open() {
+  /**
+   * The program is about to start.
+   *
+   * @param java whether it has the agent, so that faults reach the connections that it opens
+   */
+  void open(boolean java) {
     if (isIsolated()) {
       addresses.forEach(address -> peers.put(address, this));
-      if (relays != null) {
+      if (relays != null && java) {
         relays.covers(context.task().id());
       }
     }
@@ -119,7 +124,9 @@ final class TaskNetwork {
                     line.address().equals("host-gateway") ? HOST_GATEWAY : Ip.parse(line.address()))
             .toList();
     if (found.isEmpty()) {
-      found = inSwarm(plain);
+      // Under Compose a name leads to the containers themselves, healthy or not.
+      found = ComposeProject.includes(context.service()) ? inSwarm("tasks." + plain) : List.of();
+      found = found.isEmpty() ? inSwarm(plain) : found;
       found.forEach(address -> names.put(address, plain));
     }
     if (!found.isEmpty()) {

@@ -2,31 +2,114 @@ package io.swarm4j.programs.internal;
 
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.internal.Folders;
 import io.swarm4j.model.FileTarget;
 import io.swarm4j.model.Mount;
+import io.swarm4j.model.internal.ComposeProject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Replaces placeholders in a program's arguments and variables, and the paths that a container
- * would have for volumes, configs and secrets.
+ * Finds a place on this machine for each path that a container would have for mounts, configs,
+ * secrets and commands, and replaces those paths and placeholders in a program's texts.
  */
 final class TaskPaths {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{(address|port|SWARM_[A-Z_]+)}");
 
-  private final TaskContext context;
+  /**
+   * Folders that the machine has for the same purpose, and below which the task's own files are.
+   */
+  private static final Set<String> SCRATCH =
+      Set.of("/tmp", "/var/tmp", "/run", "/var/run", "/dev/shm");
 
-  TaskPaths(TaskContext context) {
+  private final TaskContext context;
+  private final Path folder;
+  private final TaskRoot root;
+  private volatile Map<String, Path> places = Map.of();
+
+  /** Of a task with that folder. */
+  TaskPaths(TaskContext context, Path folder) {
     this.context = context;
+    this.folder = folder;
+    this.root = new TaskRoot(folder.resolve("root"));
+  }
+
+  /**
+   * Makes the places, and adds the variable that names their root. Blocks.
+   *
+   * @param commands the scripts of the image's commands, by path
+   */
+  void prepare(Map<String, String> env, Map<String, Path> commands) throws IOException {
+    Map<String, Path> sources = new HashMap<>(commands);
+    Set<String> scratch = new HashSet<>(Set.of("/"));
+    for (Mount mount : context.service().task().container().mounts()) {
+      sources.put(mount.target().replaceFirst("(?<=.)/+$", ""), source(mount, env));
+      if (mount.source() == null && SCRATCH.contains(mount.target())) {
+        scratch.add(mount.target());
+      }
+    }
+    for (TaskFile file : context.files()) {
+      boolean config = file.kind() == TaskFile.Kind.CONFIG;
+      String below = config ? file.path() : file.path().replaceFirst("^" + FileTarget.SECRETS, "");
+      Path files = Path.of(env.get(config ? "SWARM_CONFIGS_DIR" : "SWARM_SECRETS_DIR"));
+      sources.put(file.path(), Folders.below(files, below));
+    }
+    Files.createDirectories(root.folder());
+    root.link(sources);
+    String workingDir = context.service().task().container().workingDir();
+    if (workingDir != null
+        && workingDir.startsWith("/")
+        && !Files.isDirectory(workingDir(workingDir))
+        && workingDir(workingDir).startsWith(root.folder())) {
+      Files.createDirectories(workingDir(workingDir));
+    }
+    env.put("SWARM_ROOT_DIR", root.folder().toString());
+    sources.keySet().removeAll(scratch);
+    places = sources;
+  }
+
+  private Path source(Mount mount, Map<String, String> env) throws IOException {
+    if (mount.type() == Mount.MountType.BIND) {
+      Path source = Path.of(Objects.requireNonNull(mount.source()));
+      if (Files.exists(source) || mount.target().equals(mount.source())) {
+        return source;
+      } else if (ComposeProject.includes(context.service())) {
+        return Files.createDirectories(source); // as Compose does
+      }
+      throw ProgramTask.failure("bind source path does not exist: " + source + "; create it");
+    }
+    Path whole =
+        mount.isLocalData()
+            ? Path.of(env.get("SWARM_VOLUMES_DIR"), mount.source())
+            : Files.createTempDirectory(folder, "mount");
+    return Files.createDirectories(
+        Folders.below(whole, Objects.requireNonNullElse(mount.subpath(), "")));
+  }
+
+  /** A working directory: the machine's, unless it is mounted or only the image would have it. */
+  Path workingDir(String path) {
+    boolean mounted =
+        context.service().task().container().mounts().stream()
+            .anyMatch(mount -> Path.of(path).startsWith(mount.target()));
+    if (!mounted && (Files.exists(Path.of(path)) || !ComposeProject.includes(context.service()))) {
+      return Path.of(path);
+    }
+    return root.folder().resolve(Path.of("/").relativize(Path.of(path).normalize()));
   }
 
   String expand(String text, Map<String, String> env) {
     return PLACEHOLDER
-        .matcher(withPaths(text, env))
+        .matcher(withPaths(text))
         .replaceAll(found -> Matcher.quoteReplacement(value(found.group(1), env)));
   }
 
@@ -47,35 +130,21 @@ final class TaskPaths {
   }
 
   /** Only whole paths, and what is below them: not {@code /data} in {@code http://db/data}. */
-  private String withPaths(String text, Map<String, String> env) {
-    Map<String, String> places = places(env);
-    if (places.isEmpty()) {
+  private String withPaths(String text) {
+    Map<String, Path> known = places;
+    if (known.isEmpty()) {
       return text;
     }
     String targets =
-        places.keySet().stream()
+        known.keySet().stream()
             .sorted(Comparator.comparing(String::length).reversed())
             .map(Pattern::quote)
             .collect(Collectors.joining("|"));
-    return Pattern.compile("(?<![^\\s=:,;'\"])(" + targets + ")(?![^\\s/:,;'\"])")
+    return Pattern.compile(
+            "(?:(?<![^\\s=:,;'\"<>@(])|(?<=://)|(?<=://localhost)(?<=file:.{11}))("
+                + targets
+                + ")(?![^\\s/:,;'\")?])")
         .matcher(text)
-        .replaceAll(found -> Matcher.quoteReplacement("" + places.get(found.group())));
-  }
-
-  private Map<String, String> places(Map<String, String> env) {
-    Map<String, String> places = new HashMap<>();
-    for (Mount mount : context.service().task().container().mounts()) {
-      if (mount.isLocalData()) {
-        places.put(mount.target(), env.get("SWARM_VOLUMES_DIR") + "/" + mount.source());
-      }
-    }
-    for (TaskFile file : context.files()) {
-      if (file.kind() == TaskFile.Kind.CONFIG) {
-        places.put(file.path(), env.get("SWARM_CONFIGS_DIR") + file.path());
-      } else if (!file.path().startsWith(FileTarget.SECRETS)) { // the runtime replaces those
-        places.put(file.path(), env.get("SWARM_SECRETS_DIR") + file.path());
-      }
-    }
-    return places;
+        .replaceAll(found -> Matcher.quoteReplacement("" + known.get(found.group())));
   }
 }

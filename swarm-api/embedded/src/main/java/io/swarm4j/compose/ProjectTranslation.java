@@ -1,0 +1,225 @@
+package io.swarm4j.compose;
+
+import io.swarm4j.model.Fault.Code;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Turns a file with Compose's meaning into the stack file that says the same. */
+final class ProjectTranslation {
+  private static final Pattern RESTART =
+      Pattern.compile("no|false|always|unless-stopped|on-failure(?::([0-9]{1,9}))?");
+
+  /** An engine restarts a container almost at once. */
+  private static final String RESTART_DELAY = "500ms";
+
+  /** How often a check is tried while a service starts, unless the file says so. */
+  private static final String START_INTERVAL = "500ms";
+
+  private static final String DEFAULT_INTERVAL = "30s";
+
+  /** Keys of a service, and where a stack file has them. */
+  private static final List<List<String>> MOVED =
+      List.of(
+          List.of("scale", "deploy.replicas"),
+          List.of("cpus", "deploy.resources.limits.cpus"),
+          List.of("mem_limit", "deploy.resources.limits.memory"),
+          List.of("pids_limit", "deploy.resources.limits.pids"));
+
+  private final Reading reading;
+  private final Map<String, Yaml> services;
+  private final Set<String> profiles;
+
+  /** The names by which links call each service. */
+  private final Map<String, List<Yaml>> linkNames = new HashMap<>();
+
+  private ProjectTranslation(Yaml root, Reading reading) {
+    this.reading = reading;
+    this.services = Tree.entries(Tree.get(root, "services"));
+    this.profiles =
+        reading.options().profiles().isEmpty()
+            ? new TreeSet<>(
+                List.of(
+                    reading.variables().getOrDefault("COMPOSE_PROFILES", "").split(" *, *", -1)))
+            : reading.options().profiles();
+    for (Yaml service : services.values()) {
+      for (Yaml link : Tree.items(Tree.get(service, "links"))) {
+        String[] names = Tree.text(link).split(":", 2);
+        linkNames
+            .computeIfAbsent(names[0], first -> new ArrayList<>())
+            .add(Tree.scalar(link.mark(), names[names.length - 1]));
+      }
+    }
+  }
+
+  static Yaml toStack(Yaml file, Reading reading) {
+    Yaml root = Tree.without(new ProjectImports(reading).resolve(file), "version", "name");
+    ProjectTranslation project = new ProjectTranslation(root, reading);
+    project.checkProfiles(root);
+    root = Tree.withEach(root, "services", project::service);
+    return Tree.withEach(
+        root,
+        "networks",
+        (name, network) ->
+            reading.quietly(Tree.text(network, "driver")).equals("bridge")
+                ? Tree.without(network, "driver", "driver_opts")
+                : network);
+  }
+
+  private void checkProfiles(Yaml root) {
+    Set<String> known = new TreeSet<>();
+    services.values().forEach(service -> known.addAll(profilesOf(service)));
+    for (String profile : new TreeSet<>(profiles)) {
+      if (!profile.matches("\\*?") && !known.contains(profile)) {
+        reading.warn(
+            root.mark(), "", "no service has the profile '" + profile + "'; the file has " + known);
+      }
+    }
+  }
+
+  private List<String> profilesOf(Yaml service) {
+    return Tree.items(Tree.get(service, "profiles")).stream()
+        .map(profile -> reading.quietly(Tree.text(profile)))
+        .toList();
+  }
+
+  private boolean isEnabled(Yaml service) {
+    List<String> own = profilesOf(service);
+    return own.isEmpty() || profiles.contains("*") || own.stream().anyMatch(profiles::contains);
+  }
+
+  private @Nullable Yaml service(String name, Yaml written) {
+    if (!isEnabled(written)) {
+      return null;
+    }
+    Yaml service = written;
+    Yaml build = Tree.get(service, "build");
+    if (build != null) {
+      String image = (reading.options().stackName() + "-" + name).toLowerCase(Locale.ROOT);
+      service = Tree.withDefault(service, Tree.scalar(build.mark(), image), "image");
+    }
+    for (List<String> move : MOVED) {
+      Yaml value = Tree.get(service, move.get(0));
+      if (value != null) {
+        service = Tree.withDefault(service, value, move.get(1).split("\\."));
+        service = Tree.without(service, move.get(0));
+      }
+    }
+    service = health(aliases(name, dependencies(name, restart(name, service))));
+    return Tree.without(
+        service,
+        "profiles",
+        "build",
+        "restart",
+        "links",
+        "container_name",
+        "pull_policy",
+        "develop",
+        "attach");
+  }
+
+  private Yaml restart(String name, Yaml service) {
+    Yaml key = Tree.get(service, "restart");
+    if (key == null || Tree.get(service, "deploy", "restart_policy") != null) {
+      return service;
+    }
+    Matcher word = RESTART.matcher("");
+    String condition =
+        new Value(reading, key, "services." + name + ".restart")
+            .parse(
+                text -> {
+                  if (!word.reset(text.isEmpty() ? "no" : text).matches()) {
+                    throw new IllegalArgumentException(
+                        "is not known; write one of no, always, on-failure, unless-stopped");
+                  }
+                  return text.startsWith("on-")
+                      ? "on-failure"
+                      : text.matches("no|false|") ? "none" : "any";
+                });
+    if (condition == null) {
+      return service;
+    }
+    Mark at = key.mark();
+    Yaml policy = Tree.with(Tree.mapping(at), Tree.scalar(at, condition), "condition");
+    policy = Tree.with(policy, Tree.scalar(at, RESTART_DELAY), "delay");
+    String attempts = Objects.requireNonNullElse(word.group(1), "0");
+    policy = Tree.with(policy, Tree.scalar(at, attempts), "max_attempts");
+    return Tree.with(service, policy, "deploy", "restart_policy");
+  }
+
+  private Yaml dependencies(String name, Yaml service) {
+    Yaml written = Tree.get(service, "depends_on");
+    Yaml all = written == null ? service : Tree.with(service, Tree.byName(written), "depends_on");
+    for (Yaml link : Tree.items(Tree.get(service, "links"))) {
+      String linked = Tree.text(link).split(":", 2)[0];
+      all = Tree.withDefault(all, Tree.mapping(link.mark()), "depends_on", linked);
+    }
+    return Tree.withEach(all, "depends_on", (other, how) -> dependency(name, other, how));
+  }
+
+  private @Nullable Yaml dependency(String name, String other, Yaml how) {
+    Yaml wanted = services.get(other);
+    if (wanted != null && isEnabled(wanted)) {
+      return Tree.without(how, "required", "restart");
+    }
+    if (!reading.quietly(Tree.text(how, "required")).equalsIgnoreCase("false")) {
+      new Value(reading, how, "services." + name + ".depends_on." + other)
+          .fault(
+              Code.UNKNOWN_REFERENCE,
+              other,
+              "service '"
+                  + Value.shorten(other)
+                  + (wanted == null
+                      ? "' is not defined; write one of " + services.keySet()
+                      : "' is not enabled; enable one of its profiles " + profilesOf(wanted))
+                  + ", or add required: false");
+    }
+    return null;
+  }
+
+  /** Under Compose, a container is also found by its own name, its host name and those of links. */
+  private Yaml aliases(String name, Yaml service) {
+    List<Yaml> names = new ArrayList<>(linkNames.getOrDefault(name, List.of()));
+    names.addAll(Tree.items(Tree.get(service, "container_name")));
+    names.addAll(Tree.items(Tree.get(service, "hostname")));
+    names.removeIf(alias -> !reading.quietly(Tree.text(alias)).matches("[\\w.-]+"));
+    if (names.isEmpty()) {
+      return service;
+    }
+    Yaml written = Tree.get(service, "networks");
+    Yaml networks = written == null ? Tree.mapping(service.mark()) : Tree.byName(written);
+    if (Tree.entries(networks).isEmpty()) {
+      networks = Tree.with(networks, Tree.mapping(service.mark()), Definitions.DEFAULT_NETWORK);
+    }
+    return Tree.withEach(
+        Tree.with(service, networks, "networks"),
+        "networks",
+        (network, settings) -> {
+          List<Yaml> all = new ArrayList<>(Tree.items(Tree.get(settings, "aliases")));
+          all.addAll(names);
+          return Tree.with(settings, Tree.sequence(settings.mark(), all), "aliases");
+        });
+  }
+
+  /** An engine lets the first interval pass without a check. Here that time is used to check. */
+  private static Yaml health(Yaml service) {
+    Yaml check = Tree.get(service, "healthcheck");
+    if (check == null || Tree.get(check, "test") == null) {
+      return service;
+    }
+    Yaml interval =
+        Objects.requireNonNullElse(
+            Tree.get(check, "interval"), Tree.scalar(check.mark(), DEFAULT_INTERVAL));
+    check = Tree.withDefault(check, interval, "start_period");
+    check = Tree.withDefault(check, Tree.scalar(check.mark(), START_INTERVAL), "start_interval");
+    return Tree.with(service, check, "healthcheck");
+  }
+}

@@ -1,0 +1,78 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.ProgramSpec.Kind;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** The further commands of an image, as scripts in a folder of a task. Blocks. */
+record ImageCommands(Map<String, ProgramSpec> commands, Path folder) {
+  boolean hasJava() {
+    return commands.values().stream().anyMatch(command -> command.kind() != Kind.COMMAND);
+  }
+
+  /** The scripts of those that have an absolute path in the image, by that path. */
+  Map<String, Path> places() {
+    Map<String, Path> places = new HashMap<>();
+    commands.keySet().stream()
+        .filter(name -> name.startsWith("/"))
+        .forEach(name -> places.put(name, script(name)));
+    return places;
+  }
+
+  /** The folder for the search path. */
+  Path bin() {
+    return folder.resolve("bin");
+  }
+
+  private Path script(String name) {
+    return bin().resolve(Invocation.fileName(name));
+  }
+
+  /**
+   * Writes the scripts.
+   *
+   * @param searchPath where commands are found, without these
+   * @param expand fills in placeholders
+   */
+  void write(Path temporary, String searchPath, UnaryOperator<String> expand) throws IOException {
+    for (Map.Entry<String, ProgramSpec> entry : commands.entrySet()) {
+      ProgramSpec command = entry.getValue();
+      List<String> words = new ArrayList<>(JavaCommand.words(command));
+      words.replaceAll(expand);
+      if (command.kind() != Kind.COMMAND) {
+        words.addAll(1, JavaCommand.prepare(command, folder, temporary));
+      }
+      StringBuilder text = new StringBuilder("#!/bin/sh\n");
+      new TreeMap<>(command.env())
+          .forEach(
+              (name, value) ->
+                  text.append("printenv " + quoted(name) + " >/dev/null || export ")
+                      .append(quoted(name + "=" + expand.apply(value)) + "\n"));
+      text.append("[ $# -gt 0 ] || set -- " + line(command.args().stream().map(expand).toList()));
+      // With the task's search path, a command could find its own script.
+      text.append("\nPATH=" + quoted(searchPath) + "\nexec " + line(words) + " \"$@\"\n");
+      Files.createDirectories(bin());
+      Files.setPosixFilePermissions(
+          Files.writeString(script(entry.getKey()), text),
+          PosixFilePermissions.fromString("rwx------"));
+    }
+  }
+
+  private static String line(List<String> words) {
+    return words.stream().map(ImageCommands::quoted).collect(Collectors.joining(" "));
+  }
+
+  private static String quoted(String word) {
+    return "'" + word.replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,80 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.internal.ProgramSpec;
+import io.swarm4j.internal.ProgramSpec.Kind;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.ComposeProject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the tasks of a service run: the program of their image, or another command in its place, as
+ * the entry points of official images run what is not meant for their server.
+ */
+record Invocation(ProgramSpec program, List<String> args) {
+  private static final Pattern SHELL = Pattern.compile("(/usr)?(/bin/)?(ba|da|a)?sh");
+
+  static Invocation of(ProgramSpec image, ServiceSpec service) {
+    ContainerSpec container = service.task().container();
+    List<String> words = new ArrayList<>(container.command());
+    words.addAll(container.args());
+    if (words.isEmpty()) {
+      return new Invocation(image, image.args());
+    }
+    String first = words.get(0);
+    List<String> rest = words.subList(1, words.size());
+    ProgramSpec command = command(image, first);
+    boolean project = ComposeProject.includes(service);
+    Invocation java = project && fileName(first).equals("java") ? java(image, rest) : null;
+    if (command != null) {
+      return new Invocation(command, rest.isEmpty() ? command.args() : rest);
+    } else if (java != null) {
+      return java;
+    } else if (!container.command().isEmpty()) {
+      ProgramSpec other = ProgramSpec.of(Kind.COMMAND, List.of(first), null);
+      return new Invocation(project ? other : other.withPorts(image.ports()), rest);
+    } else if (project && SHELL.matcher(first).matches()) {
+      return new Invocation(ProgramSpec.of(Kind.COMMAND, List.of(first), null), rest);
+    }
+    return new Invocation(image, words);
+  }
+
+  private static @Nullable ProgramSpec command(ProgramSpec image, String word) {
+    for (Map.Entry<String, ProgramSpec> command : image.commands().entrySet()) {
+      if (command.getKey().equals(word) || fileName(command.getKey()).equals(word)) {
+        return command.getValue();
+      }
+    }
+    return null;
+  }
+
+  /** {@code java OPTIONS -jar FILE ARGS} in an image for which a Java program stands. */
+  private static @Nullable Invocation java(ProgramSpec image, List<String> words) {
+    int jar = words.indexOf("-jar");
+    if (image.kind() == Kind.COMMAND || jar < 0 || jar + 1 == words.size()) {
+      return null;
+    }
+    List<String> options = new ArrayList<>(image.jvmOptions());
+    options.addAll(words.subList(0, jar));
+    return new Invocation(image.withJvmOptions(options), words.subList(jar + 2, words.size()));
+  }
+
+  static String fileName(String path) {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
+  /** The whole command; for Java, without the options of the agent. */
+  List<String> words() {
+    List<String> words = new ArrayList<>(JavaCommand.words(program));
+    words.addAll(args);
+    return words;
+  }
+
+  boolean isJava() {
+    return program.kind() != Kind.COMMAND;
+  }
+}

@@ -1,0 +1,63 @@
+package io.swarm4j.programs.internal;
+
+import io.swarm4j.internal.Folders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Short links to the temporary folders of tasks, because the path of a unix socket has room for
+ * about a hundred characters. Thread-safe; blocks.
+ */
+final class ShortPaths implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ShortPaths.class);
+
+  private final AtomicLong count = new AtomicLong();
+  private final @Nullable Path links = create();
+
+  private static @Nullable Path create() {
+    try {
+      return Files.createTempDirectory(Path.of("/tmp"), "swarm4j-");
+    } catch (IOException unwritable) {
+      LOG.debug("the temporary folders of programs keep their long paths", unwritable);
+      return null;
+    }
+  }
+
+  /** The folder with the links. */
+  Optional<Path> folder() {
+    return Optional.ofNullable(links);
+  }
+
+  /** A short path of a folder, until it is {@linkplain #release released}. */
+  Path of(Path folder) throws IOException {
+    return links == null
+        ? folder
+        : Files.createSymbolicLink(
+            Folders.createPrivate(links).resolve("" + count.incrementAndGet()), folder);
+  }
+
+  void release(Path shortPath) {
+    if (links != null) {
+      delete(shortPath);
+    }
+  }
+
+  @Override
+  public void close() {
+    folder().ifPresent(ShortPaths::delete);
+  }
+
+  private static void delete(Path path) {
+    try {
+      Folders.delete(path);
+    } catch (IOException failure) {
+      LOG.warn("programs leave {} behind", path, failure);
+    }
+  }
+}
