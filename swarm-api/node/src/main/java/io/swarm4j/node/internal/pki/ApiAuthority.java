@@ -88,10 +88,9 @@ public record ApiAuthority(ClientAuthority stored, Time time) {
       KeyPurposeId purpose,
       List<GeneralName> names) {
     return CertificateAuthority.sign(
-        ROOT,
+        Subject.of(root()),
         Certificates.readKey(stored.key().bytes()),
-        subject,
-        key,
+        Subject.of(subject, key),
         time.now().minus(CertificateAuthority.BACKDATED),
         end,
         List.of(purpose),

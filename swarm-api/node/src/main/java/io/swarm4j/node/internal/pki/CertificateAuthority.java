@@ -28,6 +28,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -37,7 +38,6 @@ import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -94,11 +94,11 @@ public final class CertificateAuthority {
   }
 
   static X509Certificate selfSigned(X500Principal name, KeyPair pair, Instant now) {
+    Subject root = Subject.of(name, pair.getPublic());
     return sign(
-        name,
+        root,
         pair.getPrivate(),
-        name,
-        pair.getPublic(),
+        root,
         now.minus(BACKDATED),
         now.plus(ROOT_LIFE),
         List.of(),
@@ -216,10 +216,9 @@ public final class CertificateAuthority {
     Instant now = time.now();
     X509Certificate certificate =
         sign(
-            root.getSubjectX500Principal(),
+            Subject.of(root),
             key,
-            new X500Principal(identity.subject()),
-            nodeKey,
+            Subject.of(new X500Principal(identity.subject()), nodeKey),
             now.minus(BACKDATED),
             now.plus(life),
             List.of(KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth),
@@ -250,10 +249,9 @@ public final class CertificateAuthority {
   X509Certificate crossSign(X509Certificate other) {
     Instant now = time.now();
     return sign(
-        root.getSubjectX500Principal(),
+        Subject.of(root),
         key,
-        other.getSubjectX500Principal(),
-        other.getPublicKey(),
+        Subject.of(other),
         now.minus(BACKDATED),
         root.getNotAfter().toInstant(),
         List.of(),
@@ -267,10 +265,9 @@ public final class CertificateAuthority {
    * @param names the alternative names of its subject
    */
   static X509Certificate sign(
-      X500Principal issuer,
+      Subject issuer,
       PrivateKey issuerKey,
-      X500Principal subject,
-      PublicKey subjectKey,
+      Subject subject,
       Instant from,
       Instant until,
       List<KeyPurposeId> purposes,
@@ -279,12 +276,18 @@ public final class CertificateAuthority {
     try {
       JcaX509v3CertificateBuilder builder =
           new JcaX509v3CertificateBuilder(
-              issuer, newSerial(), Date.from(from), Date.from(until), subject, subjectKey);
+              issuer.name(),
+              newSerial(),
+              Date.from(from),
+              Date.from(until),
+              subject.name(),
+              subject.key());
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
-      builder.addExtension(
-          Extension.subjectKeyIdentifier,
+      builder.addExtension(Extension.subjectKeyIdentifier, false, subject.keyId());
+      builder.addExtension( // RFC 5280, 4.2.1.1; strict clients refuse a certificate without it
+          Extension.authorityKeyIdentifier,
           false,
-          new JcaX509ExtensionUtils().createSubjectKeyIdentifier(subjectKey));
+          new AuthorityKeyIdentifier(issuer.keyId().getKeyIdentifier()));
       if (authority) {
         builder.addExtension(
             Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));

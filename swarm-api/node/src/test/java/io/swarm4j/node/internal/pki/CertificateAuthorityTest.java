@@ -18,8 +18,14 @@ import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +51,39 @@ class CertificateAuthorityTest {
     assertThat(trust.identify(chain, time.now())).isEqualTo(NODE);
     assertThat(chain.get(0).getPublicKey()).isEqualTo(key.getPublic());
     assertThat(chain.get(chain.size() - 1)).isEqualTo(authority.root());
+  }
+
+  @Test
+  void everyCertificateNamesTheKeyOfItsIssuerAsThatNamesItself() throws Exception {
+    X500Principal name = new X500Principal("CN=own");
+    KeyPair pair = CertificateAuthority.newKey();
+    Subject own = new Subject(name, pair.getPublic(), new SubjectKeyIdentifier(new byte[] {1, 2}));
+    X509Certificate root =
+        CertificateAuthority.sign(
+            own, pair.getPrivate(), own, time.now(), time.now().plus(LIFE), List.of(), List.of());
+    X509Certificate node =
+        issue(new CertificateAuthority(root, pair.getPrivate(), List.of(root), time)).get(0);
+    X509Certificate crossSigned = authority.crossSign(root);
+    ApiAuthority api = new ApiAuthority(ApiAuthority.create(time), time);
+    Instant end = time.now().plus(LIFE);
+
+    assertIssuedBy(issue(authority).get(0), authority.root());
+    assertIssuedBy(node, root);
+    assertIssuedBy(node, crossSigned);
+    assertIssuedBy(crossSigned, authority.root());
+    assertIssuedBy(api.server(key.getPublic(), List.of("localhost"), end), api.root());
+    assertIssuedBy(api.client(key.getPublic(), "ann", null, end), api.root());
+  }
+
+  private static void assertIssuedBy(X509Certificate certificate, X509Certificate issuer)
+      throws Exception {
+    assertThat(
+            AuthorityKeyIdentifier.fromExtensions(extensions(certificate)).getKeyIdentifierOctets())
+        .isEqualTo(SubjectKeyIdentifier.fromExtensions(extensions(issuer)).getKeyIdentifier());
+  }
+
+  private static Extensions extensions(X509Certificate certificate) throws Exception {
+    return new JcaX509CertificateHolder(certificate).getExtensions();
   }
 
   @Test
