@@ -1,5 +1,9 @@
 package io.swarm4j.internal.admission;
 
+import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
+import static io.swarm4j.model.internal.QuotaAmounts.product;
+import static io.swarm4j.model.internal.QuotaAmounts.sum;
+
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Config;
 import io.swarm4j.model.Hold;
@@ -7,8 +11,6 @@ import io.swarm4j.model.JobPolicy;
 import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.ResourceRequirements;
-import io.swarm4j.model.Resources;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.Service;
@@ -18,6 +20,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.model.internal.ReleaseLabels;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.State;
@@ -38,9 +41,6 @@ import org.jspecify.annotations.Nullable;
  * for them without a further request: scheduled runs, and the release that a roll-out returns to.
  */
 final class Demand {
-  private static final List<Resource> OF_TASKS =
-      List.of(Resource.TASKS, Resource.CPU, Resource.MEMORY);
-
   private final State state;
   private final Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
   private final Set<String> volumeNames = new HashSet<>();
@@ -93,7 +93,7 @@ final class Demand {
   }
 
   private void add(Resource resource, long amount) {
-    amounts.merge(resource, amount, Demand::sum);
+    amounts.merge(resource, amount, QuotaAmounts::sum);
   }
 
   private void expectJobsOf(Service service) {
@@ -117,14 +117,14 @@ final class Demand {
             .map(task -> Objects.requireNonNullElse(service.specAt(task.specVersion()), spec))
             .toList();
     ServiceSpec wayBack = wayBack(service, running);
-    for (Resource resource : OF_TASKS) {
+    for (Resource resource : QuotaAmounts.OF_TASKS) {
       long wanted = product(tasks, ofTask(spec, resource));
       long present =
           running.stream()
               .map(each -> ofTask(each, resource))
               .sorted(Comparator.reverseOrder())
               .limit(tasks) // the others are about to end
-              .reduce(0L, Demand::sum);
+              .reduce(0L, QuotaAmounts::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
       if (stable != null) { // all but the canaries run it, and an abort returns to it
         long slots = Math.max(slots(state, spec), slots(state, stable));
@@ -219,25 +219,5 @@ final class Demand {
             || job.spec().task().container().payloads().stream()
                 .anyMatch(each -> each.onChange() == ChangePolicy.RESTART);
     return policy.runsAtOnce() && begins ? Math.max(active, 1) : active;
-  }
-
-  /** What one task counts for: its limit or its reservation, whichever is more. */
-  static long ofTask(ServiceSpec spec, Resource resource) {
-    ResourceRequirements resources = spec.task().resources();
-    Resources limits = Objects.requireNonNullElse(resources.limits(), Resources.NONE);
-    return switch (resource) {
-      case CPU -> Math.max(limits.nanoCpus(), resources.reserved().nanoCpus());
-      case MEMORY -> Math.max(limits.memoryBytes(), resources.reserved().memoryBytes());
-      default -> 1;
-    };
-  }
-
-  /** Amounts beyond all that a number holds are the largest one, and so over every quota. */
-  static long sum(long one, long other) {
-    return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
-  }
-
-  static long product(long tasks, long each) {
-    return Math.multiplyHigh(tasks, each) != 0 || tasks * each < 0 ? Long.MAX_VALUE : tasks * each;
   }
 }

@@ -7,6 +7,7 @@ import io.swarm4j.model.Resources;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.store.State;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -34,10 +35,10 @@ public final class QuotaCheck {
 
     Asked plus(Asked other) {
       return new Asked(
-          Demand.sum(tasks, other.tasks),
-          Demand.sum(cpus, other.cpus),
-          Demand.sum(memory, other.memory),
-          Demand.sum(ports, other.ports));
+          QuotaAmounts.sum(tasks, other.tasks),
+          QuotaAmounts.sum(cpus, other.cpus),
+          QuotaAmounts.sum(memory, other.memory),
+          QuotaAmounts.sum(ports, other.ports));
     }
   }
 
@@ -116,8 +117,8 @@ public final class QuotaCheck {
     Resources reserved = spec.task().resources().reserved();
     return new Asked(
         tasks,
-        Demand.product(tasks, reserved.nanoCpus()),
-        Demand.product(tasks, reserved.memoryBytes()),
+        QuotaAmounts.product(tasks, reserved.nanoCpus()),
+        QuotaAmounts.product(tasks, reserved.memoryBytes()),
         spec.endpoint().ports().size());
   }
 

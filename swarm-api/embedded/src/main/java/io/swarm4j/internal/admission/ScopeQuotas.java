@@ -1,6 +1,9 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.model.Amounts;
+import static io.swarm4j.model.internal.QuotaAmounts.name;
+import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
+import static io.swarm4j.model.internal.QuotaAmounts.text;
+
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Id;
@@ -16,7 +19,6 @@ import io.swarm4j.store.State;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -25,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a request with which a scope would have more of something than its quota allows, and more
- * than before. It judges the request as a whole, and reads only that scope and the nodes.
+ * than before. It judges the request as a whole, and reads only that scope and the nodes. For what
+ * tasks hold, this is an early warning: the scheduler's gate enforces the quota.
  */
 final class ScopeQuotas {
   private final State state;
@@ -77,15 +80,15 @@ final class ScopeQuotas {
     check.that(
         after <= most || after <= before,
         name(resource),
-        amount(resource, after),
+        text(resource, after),
         "at most "
-            + amount(resource, most)
+            + text(resource, most)
             + ", the quota of scope "
             + scope.name()
             + "; it has "
-            + amount(resource, before)
+            + text(resource, before)
             + ", and the request adds "
-            + amount(resource, after - before));
+            + text(resource, after - before));
   }
 
   /** What has no bound cannot be counted. A service from before the quota may stay as it is. */
@@ -106,7 +109,7 @@ final class ScopeQuotas {
                 + ", because scope "
                 + scope.name()
                 + " has a quota of "
-                + amount(resource, scope.quota().limit(resource).getAsLong()));
+                + text(resource, scope.quota().limit(resource).getAsLong()));
       }
     }
   }
@@ -116,7 +119,7 @@ final class ScopeQuotas {
     if (schedule != null && schedule.concurrency() == JobSchedule.Concurrency.ALLOW) {
       return "a schedule whose runs do not overlap";
     }
-    return Demand.ofTask(spec, resource) == 0 ? "a " + name(resource) + " limit" : null;
+    return ofTask(spec, resource) == 0 ? "a " + name(resource) + " limit" : null;
   }
 
   /** The objects of the scope with one side of the changes. */
@@ -128,18 +131,5 @@ final class ScopeQuotas {
         .forEach(object -> members.put(object.id(), object));
     changes.forEach(change -> members.compute(change.id(), (id, old) -> side.apply(change)));
     return members.values();
-  }
-
-  private static String name(Resource resource) {
-    return resource.name().toLowerCase(Locale.ROOT);
-  }
-
-  private static String amount(Resource resource, long amount) {
-    String plural = name(resource);
-    return switch (resource) {
-      case CPU -> Amounts.cpus(amount);
-      case MEMORY -> Amounts.bytes(amount) + " of memory";
-      default -> amount + " " + (amount == 1 ? plural.substring(0, plural.length() - 1) : plural);
-    };
   }
 }
