@@ -3,10 +3,10 @@ package io.swarm4j.event;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.Takeover;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.State;
 import io.swarm4j.store.internal.TaskErrors;
 import java.util.Comparator;
@@ -68,7 +68,7 @@ public record Relocation(String task, String from, String to, String why) {
     String text;
     if (!task.isDesiredAlive()) {
       text = "moved to " + move.to();
-    } else if (successor.status().reason() instanceof Reason.NoSuitableNode) {
+    } else if (TaskWaits.isRefused(successor)) {
       return "cannot move: " + successor.status().err();
     } else {
       text = move.to().isEmpty() ? "moving" : "moving to " + move.to();

@@ -41,7 +41,9 @@ public final class GuestTasks implements Reconciler {
   }
 
   private static boolean isRefused(Task task) {
-    return task.state() == TaskState.PENDING && !task.status().err().isEmpty();
+    return task.state() == TaskState.PENDING
+        && !task.status().err().isEmpty()
+        && task.scope().isEmpty(); // a tenant's label must not lead around its quota
   }
 
   private static void lookAtAll(Transaction tx) {

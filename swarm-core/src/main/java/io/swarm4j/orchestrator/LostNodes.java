@@ -13,6 +13,7 @@ import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
@@ -82,7 +83,7 @@ final class LostNodes {
     return change.after() == null
         || !task.state().isBefore(TaskState.RUNNING)
         || !task.isDesiredAlive()
-        || task.status().reason() instanceof Reason.NoSuitableNode;
+        || TaskWaits.isRefused(task);
   }
 
   private void letOthersMove() {

@@ -1,7 +1,6 @@
 package io.swarm4j.orchestrator;
 
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.Service;
@@ -15,6 +14,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy;
 import io.swarm4j.model.UpdatePolicy.FailureAction;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import java.time.Duration;
 import java.time.Instant;
@@ -410,7 +410,7 @@ final class Rollout {
 
   /** A new task that finds no place: the others need not wait for it, or the old one makes room. */
   private void hasNoPlace(Transaction tx, Replacement replacement, Task next) {
-    if (replacement.settled || !(next.status().reason() instanceof Reason.NoSuitableNode)) {
+    if (replacement.settled || !TaskWaits.isRefused(next)) {
       return;
     }
     List<Task> old = Takeovers.predecessors(tx, next);
@@ -418,6 +418,8 @@ final class Rollout {
     if (old.isEmpty() || present == null) {
       settle(tx, replacement);
       return;
+    } else if (TaskWaits.isForQuota(next)) {
+      return; // another node would not help
     }
     byNewTask.remove(next.id());
     Task later = null;

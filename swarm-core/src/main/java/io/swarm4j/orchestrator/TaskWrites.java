@@ -6,6 +6,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Transaction;
 import java.util.List;
 
@@ -52,7 +53,7 @@ final class TaskWrites {
     }
     ServiceSpec spec = tx.specOf(task);
     Dependency unmet = Dependencies.unmet(tx, task.scope(), spec);
-    if (unmet != null && task.status().reason() instanceof Reason.NoSuitableNode) {
+    if (unmet != null && TaskWaits.isRefused(task)) {
       return task; // it is asked again once it has a node
     } else if (unmet != null) {
       return tx.put(

@@ -4,11 +4,12 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
 import org.jspecify.annotations.Nullable;
 
 /** The scheduling state of a task, in the order of its lifecycle. */
 final class SchedulingState {
-  /** Nothing: not allocated yet, ended, or not wanted before it was placed. */
+  /** Nothing: not allocated yet, held by its quota, ended, or not wanted before it was placed. */
   static final int NONE = 0;
 
   /** Waits for a node. */
@@ -30,7 +31,7 @@ final class SchedulingState {
   static int of(Task task) {
     TaskState state = task.state();
     if (state == TaskState.PENDING) {
-      if (!task.isDesiredAlive()) {
+      if (!task.isDesiredAlive() || TaskWaits.isForQuota(task)) {
         return NONE;
       }
       return task.nodeId() == null ? WAITING : BOUND;

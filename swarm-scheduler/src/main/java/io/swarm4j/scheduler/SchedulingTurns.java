@@ -38,11 +38,13 @@ final class SchedulingTurns {
   private final Backlog backlog = new Backlog();
   private final PreemptionReservation reservations;
   private final ClusterModel model;
+  private final QuotaGate quotas;
 
   SchedulingTurns(PlacementOptions options, Control control, State state) {
     this.control = control;
     this.model = PlacementEngine.newModel(state, options, backlog);
     this.reservations = new PreemptionReservation(model);
+    this.quotas = new QuotaGate(state);
     backlog.attach(model);
     model.load(state);
   }
@@ -51,11 +53,13 @@ final class SchedulingTurns {
     for (Change change : changes) {
       reservations.apply(change, state);
     }
+    quotas.follow(changes, state);
     backlog.lookAgain();
   }
 
   /** Does what fits into the transaction; asks for a further turn if something is left. */
   void work(Transaction tx) {
+
     backlog.sortBound(id -> priority(tx, id));
     while (!backlog.bound.isEmpty() && !tx.isFull()) {
       confirm(backlog.bound.remove(), tx);
@@ -68,7 +72,7 @@ final class SchedulingTurns {
     while (!backlog.telling.isEmpty() && !tx.isFull()) {
       tell(backlog.telling.element(), tx);
     }
-    if (!backlog.isEmpty()) {
+    if (!quotas.release(tx) || !backlog.isEmpty()) {
       control.again();
     }
   }
@@ -91,6 +95,9 @@ final class SchedulingTurns {
     if (backlog.hasMoreImportantThan(priority)) { // room may have been made for that
       backlog.bound.addFirst(id);
       place(backlog.next(), tx);
+      return;
+    }
+    if (!quotas.admits(task, tx)) {
       return;
     }
     NodeId node = Objects.requireNonNull(task.nodeId());
@@ -146,7 +153,7 @@ final class SchedulingTurns {
         at = 0;
       }
       Task task = tasks[at];
-      if (task == null || (group.keepsData && bindsToHome(task, tx))) {
+      if (task == null || (group.keepsData && bindsToHome(task, tx)) || !quotas.admits(task, tx)) {
         waiting.skip();
         at++;
         continue;
@@ -208,7 +215,7 @@ final class SchedulingTurns {
     }
   }
 
-  private static void assign(
+  private void assign(
       TaskGroup group,
       Task task,
       NodeId node,
@@ -231,6 +238,7 @@ final class SchedulingTurns {
                 task.iteration(),
                 task.generation(),
                 task.takeover()));
+    quotas.placed(placed, tx);
     if (group.keepsData) {
       VolumeClaims.assigned(tx, placed);
     }

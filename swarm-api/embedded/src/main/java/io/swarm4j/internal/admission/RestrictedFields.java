@@ -55,7 +55,7 @@ import java.util.regex.Pattern;
 
 /** What the restricted profile allows in each field of a spec. An instance judges one spec. */
 final class RestrictedFields {
-  /** An ending task no longer counts in the quota, so it must not last. */
+  /** An ending task holds up the drain of its node, so it must not last. */
   private static final Duration LONGEST_STOP = Duration.ofMinutes(5);
 
   private static final Duration SHORTEST_PROBE_INTERVAL = Duration.ofMillis(100);

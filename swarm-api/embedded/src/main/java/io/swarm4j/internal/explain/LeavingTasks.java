@@ -17,6 +17,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdatePolicy.UpdateOrder;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Takeovers;
 import io.swarm4j.store.View;
@@ -104,6 +105,8 @@ public final class LeavingTasks {
     Task next = successor(task);
     if (next == null) {
       return leaving(task, Stage.WAITING, "", beforeItsMove(service, task));
+    } else if (TaskWaits.isForQuota(next)) {
+      return leaving(task, Stage.WAITING, "", next.status().err());
     } else if (next.status().reason() instanceof Reason.NoSuitableNode) {
       String why = next.nodeId() == null ? obstacles.of(next) : ""; // bound to one, it says more
       return leaving(task, Stage.WAITING, "", why.isEmpty() ? next.status().err() : why);

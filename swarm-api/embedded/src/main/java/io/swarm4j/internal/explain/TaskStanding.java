@@ -8,6 +8,7 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
 import io.swarm4j.store.internal.TaskErrors;
@@ -101,6 +102,8 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
       return start;
     } else if (task.status().reason() instanceof Reason.NoSuitableNode) {
       return "it starts as soon as a node can run it";
+    } else if (TaskWaits.isForQuota(task)) {
+      return "it starts as soon as the quota has room for it";
     } else if (node == null) {
       return "the swarm is looking for a node";
     }

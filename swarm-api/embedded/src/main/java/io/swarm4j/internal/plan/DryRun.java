@@ -23,12 +23,12 @@ import io.swarm4j.model.Drain;
 import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
-import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
@@ -192,7 +192,7 @@ public final class DryRun implements AutoCloseable {
             task ->
                 task.isDesiredAlive()
                     && task.state().isBefore(TaskState.RUNNING)
-                    && !(task.status().reason() instanceof Reason.NoSuitableNode));
+                    && !TaskWaits.isRefused(task));
   }
 
   private List<ServiceMoves> moves() {

@@ -1,0 +1,181 @@
+package io.swarm4j.scheduler;
+
+import static io.swarm4j.model.internal.QuotaAmounts.sum;
+
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the tasks of one scope hold, counted in one state, and whether another task fits.
+ *
+ * <p>A task counts from its assignment to its end, unless its node is down. Each slot counts
+ * towards the quota with its largest task. The further tasks of a slot, canaries, and tasks of a
+ * global service that leave their node use the allowance for updates: with them, the scope may hold
+ * twice its quota.
+ *
+ * <p>A task that has just ended leaves its share to the one that waits in its slot.
+ */
+final class ScopeUsage {
+  private final State state;
+  private final List<Account> accounts = new ArrayList<>();
+
+  /** Whether a task is ending or uses the allowance. */
+  private boolean isChanging;
+
+  private record Slot(ServiceId service, SlotKey key, int iteration) {
+    static Slot of(Task task) {
+      return new Slot(task.serviceId(), task.slot(), task.iteration());
+    }
+  }
+
+  /** One limited resource. */
+  private static final class Account {
+    final Resource resource;
+    final long quota;
+    final Map<Slot, Long> largest = new HashMap<>();
+    final Map<Slot, Long> inherited = new HashMap<>();
+    long ofSlots;
+    long total;
+
+    Account(Resource resource, long quota) {
+      this.resource = resource;
+      this.quota = quota;
+    }
+  }
+
+  /**
+   * @param scope null for one without a quota
+   * @param justEnded its tasks that have held a node until this turn
+   */
+  ScopeUsage(State state, @Nullable Scope scope, List<Task> justEnded) {
+    this.state = state;
+    if (scope == null) {
+      return;
+    }
+    for (Resource resource : QuotaAmounts.OF_TASKS) {
+      scope.quota().limit(resource).ifPresent(quota -> accounts.add(new Account(resource, quota)));
+    }
+    if (!accounts.isEmpty()) {
+      state.in(scope.name()).tasks().stream().filter(this::holds).forEach(this::add);
+      justEnded.stream().filter(task -> holds(task) && hasHeir(task)).forEach(this::bequeath);
+    }
+  }
+
+  private boolean hasHeir(Task ended) {
+    return state.tasksIn(ended.serviceId(), ended.slot()).stream()
+        .filter(task -> task.iteration() == ended.iteration() && task.isDesiredAlive())
+        .anyMatch(task -> task.state() == TaskState.PENDING);
+  }
+
+  private void bequeath(Task ended) {
+    Service service = state.service(ended.serviceId());
+    if (service != null && service.specAt(ended.specVersion()) != null) {
+      count(ended, false);
+      isChanging = true;
+      accounts.forEach(
+          account ->
+              account.inherited.merge(Slot.of(ended), amount(account, ended), QuotaAmounts::sum));
+    }
+  }
+
+  private boolean holds(Task task) {
+    Node node = task.nodeId() == null ? null : state.node(task.nodeId());
+    return node != null
+        && node.status().state() != Node.NodeState.DOWN
+        && task.holdsNode()
+        && !task.state().isBefore(TaskState.ASSIGNED);
+  }
+
+  /** Counts a task that gets a node. */
+  void add(Task task) {
+    count(task, true);
+  }
+
+  private void count(Task task, boolean inherits) {
+    boolean extra = isExtra(task);
+    isChanging |= extra || !task.isDesiredAlive();
+    for (Account account : accounts) {
+      long amount = amount(account, task);
+      account.total =
+          sum(account.total, inherits ? beyond(account.inherited, task, amount) : amount);
+      if (inherits) {
+        account.inherited.remove(Slot.of(task));
+      }
+      if (!extra) {
+        isChanging |= account.largest.containsKey(Slot.of(task));
+        account.ofSlots = sum(account.ofSlots, beyond(account.largest, task, amount));
+        account.largest.merge(Slot.of(task), amount, Math::max);
+      }
+    }
+  }
+
+  /** Why a task does not fit; null if it does. The text stays the same while other tasks change. */
+  Reason.@Nullable Quota refusal(Task task) {
+    boolean extra = isExtra(task);
+    for (Account account : accounts) {
+      long amount = amount(account, task);
+      long growth = extra ? 0 : beyond(account.largest, task, amount);
+      if (growth > 0 && sum(account.ofSlots, growth) > account.quota) {
+        return reason(
+            account,
+            "has no room for it; scale down or remove other services, or have the quota raised");
+      }
+      // A scope whose quota was lowered can still replace its tasks, one at a time.
+      boolean isOnlyReplacement = !extra && growth == 0 && !isChanging;
+      long more = beyond(account.inherited, task, amount);
+      if (more > 0
+          && sum(account.total, more) > sum(account.quota, account.quota)
+          && !isOnlyReplacement) {
+        return reason(
+            account,
+            "and as much again for updates are in use; it waits for tasks that are replaced to end, or for held releases");
+      }
+    }
+    return null;
+  }
+
+  private static Reason.Quota reason(Account account, String problem) {
+    return new Reason.Quota(
+        QuotaAmounts.name(account.resource),
+        "the scope's quota of "
+            + QuotaAmounts.text(account.resource, account.quota)
+            + " "
+            + problem);
+  }
+
+  private long amount(Account account, Task task) {
+    return QuotaAmounts.ofTask(state.specOf(task), account.resource);
+  }
+
+  /** By how much a task exceeds what its slot has. */
+  private static long beyond(Map<Slot, Long> shares, Task task, long amount) {
+    return Math.max(0, amount - shares.getOrDefault(Slot.of(task), 0L));
+  }
+
+  /** Whether a task has a slot of its own only for the time of an update. */
+  private boolean isExtra(Task task) {
+    Service service = accounts.isEmpty() ? null : state.service(task.serviceId());
+    if (service == null) {
+      return false;
+    }
+    Node node = task.slot() instanceof SlotKey.OnNode own ? state.node(own.node()) : null;
+    return service.isCanary(task)
+        || (node != null
+            && !service.spec().mode().isJob()
+            && !service.stable().spec().task().placement().allows(node));
+  }
+}
