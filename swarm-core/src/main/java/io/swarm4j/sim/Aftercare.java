@@ -30,8 +30,8 @@ final class Aftercare {
       if (waits(cluster, service)) {
         UnaryOperator<ServiceSpec> change =
             canNotStay(cluster, service) ? Scenarios.image(MENDED) : UnaryOperator.identity();
-        if (service.spec().effectiveUpdate().holdsReleases()) {
-          cluster.submit(tx -> release(tx, service.id(), change));
+        if (service.spec().effectiveUpdate().holdsReleases() || !service.scope().isEmpty()) {
+          cluster.submit(tx -> release(tx.in(service.scope()), service.id(), change));
         } else {
           Users.update(cluster, service.name(), change);
         }

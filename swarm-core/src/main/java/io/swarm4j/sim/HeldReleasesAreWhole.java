@@ -79,7 +79,7 @@ final class HeldReleasesAreWhole implements Invariant {
       earlierRuns.put(service.id(), new HashMap<>());
     }
     for (String name : service.spec().effectiveUpdate().before()) {
-      Service job = commit.after().serviceNamed(name);
+      Service job = commit.after().in(service.scope()).serviceNamed(name);
       if (job != null && isCounted(job)) {
         Map<ServiceId, Integer> runs =
             earlierRuns.computeIfAbsent(service.id(), id -> new HashMap<>());
@@ -116,7 +116,7 @@ final class HeldReleasesAreWhole implements Invariant {
   private void checkJobsHaveRun(State state, Service service, Consumer<String> breach) {
     Map<ServiceId, Integer> earlier = earlierRuns.getOrDefault(service.id(), Map.of());
     for (String name : service.spec().effectiveUpdate().before()) {
-      Service job = state.serviceNamed(name);
+      Service job = state.in(service.scope()).serviceNamed(name);
       if (job != null
           && completed.getOrDefault(job.id(), 0) <= earlier.getOrDefault(job.id(), -1)) {
         breach.accept(

@@ -19,6 +19,7 @@ public final class Invariants {
         new StatesOnlyMoveForward(),
         new EveryTaskHasAReason(),
         new CapacityIsKept(),
+        new QuotasAreKept(),
         new UpdatesKeepTheirPace(),
         new MovesKeepTheirBudget(),
         new JobsAreCounted(),

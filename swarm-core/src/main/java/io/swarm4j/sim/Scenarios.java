@@ -58,6 +58,7 @@ public final class Scenarios {
             FencesStory.scenario(),
             TransactionsStory.scenario(),
             releases(),
+            tenants(),
             ClockStory.during(workloads()),
             forwarded(anything()),
             forwarded(operations()));
@@ -391,6 +392,15 @@ public final class Scenarios {
         "releases wait for jobs, canaries and promotion, while leaders and nodes are lost",
         swarm -> ReleasesStory.images(realistic().apply(swarm)),
         (plan, chance) -> new ReleasesStory(plan, chance).write());
+  }
+
+  /** Tenants that ask for more than their quotas. */
+  static Scenario tenants() {
+    return new Scenario(
+        "tenants",
+        "tenants deploy, release and run jobs beyond their quotas, while leaders and nodes are lost",
+        swarm -> ReleasesStory.images(realistic().apply(swarm)),
+        (plan, chance) -> new TenantsStory(plan, chance).write());
   }
 
   /** Services that keep data on their nodes. */

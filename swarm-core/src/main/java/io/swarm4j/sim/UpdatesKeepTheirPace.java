@@ -7,6 +7,7 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.TaskWaits;
 import io.swarm4j.orchestrator.OutdatedTasks;
 import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.orchestrator.Updater;
@@ -134,7 +135,7 @@ final class UpdatesKeepTheirPace implements Invariant {
     return task != null
         && task.isDesiredAlive()
         && task.state().isBefore(TaskState.RUNNING)
-        && !(task.status().reason() instanceof Reason.NoSuitableNode);
+        && !TaskWaits.isRefused(task);
   }
 
   private void checkPace(Commit commit, Service service, Consumer<String> breach) {

@@ -247,8 +247,7 @@ public final class Users {
         });
   }
 
-  private static void request(
-      SimulatedCluster cluster, String what, Consumer<Transaction> request) {
+  static void request(SimulatedCluster cluster, String what, Consumer<Transaction> request) {
     cluster.note("users: " + what);
     cluster
         .requests()

@@ -7,6 +7,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.Resources;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.Secret;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.Service;
@@ -187,6 +189,16 @@ enum Defect {
     Reconciler sabotage(Reconciler component) {
       return component instanceof Scheduler
           ? Sabotaged.of(component).seeing(Defect::roomier)
+          : component;
+    }
+  },
+
+  /** The scheduler has no gate for quotas. */
+  IGNORES_QUOTAS(Scenarios.tenants(), QuotasAreKept.NAME) {
+    @Override
+    Reconciler sabotage(Reconciler component) {
+      return component instanceof Scheduler
+          ? Sabotaged.of(component).seeing(Defect::unlimited)
           : component;
     }
   },
@@ -739,6 +751,10 @@ enum Defect {
     return waits && tx.tasksIn(task.serviceId(), task.slot()).stream().anyMatch(isLost(tx))
         ? task.withDesiredState(TaskState.RUNNING)
         : task;
+  }
+
+  private static StoreObject unlimited(StoreObject object) {
+    return object instanceof Scope scope ? scope.withQuota(ScopeQuota.NONE) : object;
   }
 
   private static Task orphaned(Task task) {
