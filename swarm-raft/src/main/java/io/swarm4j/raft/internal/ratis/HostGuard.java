@@ -25,8 +25,9 @@ public final class HostGuard {
 
   private HostGuard() {}
 
-  /** Sees to it that the guard stands. */
+  /** Sees to it that the guard stands, also after the host has set its logging up anew. */
   public static void raise() {
+    QuietLoggers.set();
     ExitUtils.clear();
   }
 }

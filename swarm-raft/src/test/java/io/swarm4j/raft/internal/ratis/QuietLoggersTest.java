@@ -28,4 +28,14 @@ class QuietLoggersTest {
     QuietLoggers.set();
     assertThat(LoggerFactory.getLogger("org.apache.ratis.server").isDebugEnabled()).isTrue();
   }
+
+  @Test
+  void eachStartQuietsALogThatTheHostHasSetUpAnew() {
+    HostGuard.raise();
+    ratis.setLevel(null);
+
+    HostGuard.raise();
+
+    assertThat(ratis.isWarnEnabled()).isFalse();
+  }
 }
