@@ -32,7 +32,7 @@ public enum CronCalendar implements JobCalendar {
   public @Nullable Instant next(JobSchedule schedule, Instant instant) {
     CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
-    if (times == null || runsAtIntervals(schedule)) {
+    if (times == null || runsAtIntervals(schedule, times)) {
       return times == null ? null : nextShown(times, zone.getRules(), instant);
     }
     LocalDateTime shown = LocalDateTime.ofInstant(instant, zone).minus(LONGEST_SHIFT);
@@ -46,7 +46,7 @@ public enum CronCalendar implements JobCalendar {
   public @Nullable Instant last(JobSchedule schedule, Instant instant) {
     CronExpression times = stored(schedule);
     ZoneId zone = ZoneId.of(schedule.zone());
-    if (times == null || runsAtIntervals(schedule)) {
+    if (times == null || runsAtIntervals(schedule, times)) {
       return times == null ? null : lastShown(times, zone.getRules(), instant);
     }
     LocalDateTime shown = LocalDateTime.ofInstant(instant, zone).plus(LONGEST_SHIFT);
@@ -67,9 +67,10 @@ public enum CronCalendar implements JobCalendar {
   }
 
   /** Whether a job runs whenever the clock shows a matching time, however the clock is changed. */
-  private static boolean runsAtIntervals(JobSchedule schedule) {
+  private static boolean runsAtIntervals(JobSchedule schedule, CronExpression times) {
     String[] fields = schedule.cron().trim().split("\\s+");
-    return Stream.of(fields).limit(fields.length - 3).anyMatch(time -> time.startsWith("*"));
+    return times.hasAllHours()
+        || Stream.of(fields).limit(fields.length - 3).anyMatch(time -> time.startsWith("*"));
   }
 
   /** The first instant after another at which the clock shows a matching time. */

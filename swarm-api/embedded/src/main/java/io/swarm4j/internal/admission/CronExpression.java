@@ -166,6 +166,11 @@ final class CronExpression {
         + (int) cron.chars().filter(c -> c == ',' || c == '|').count();
   }
 
+  /** Whether it matches in each hour of a day, however that is written. */
+  boolean hasAllHours() {
+    return alternatives.stream().allMatch(times -> Long.bitCount(times.hours) == 24);
+  }
+
   /** Whether it has a form that managers of 0.2.0 cannot read. */
   boolean needsLevel3() {
     return needsLevel3;

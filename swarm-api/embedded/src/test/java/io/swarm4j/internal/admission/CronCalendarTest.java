@@ -12,6 +12,7 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -138,5 +139,20 @@ class CronCalendarTest {
     JobSchedule schedule = JobSchedule.of("7,9,".repeat(50_000) + "7 * * * *");
 
     assertThat(CALENDAR.next(schedule, MONDAY)).isEqualTo(MONDAY.plusSeconds(7 * 60));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"0 0/15 0/1 * * ?", "0 0,15,30,45 0-23 * * *", "0,15,30,45 0-11,12-23 * * *"})
+  void aJobOfAllHoursKeepsItsPaceWhenTheClockIsChanged(String cron) {
+    JobSchedule schedule =
+        new JobSchedule(cron, "Europe/Berlin", MissedRuns.SKIP, Concurrency.FORBID);
+    for (String day : List.of("2027-03-28", "2027-10-31")) {
+      Instant start = Instant.parse(day + "T00:00:00Z");
+      List<Instant> quarters =
+          IntStream.rangeClosed(1, 12).mapToObj(i -> start.plusSeconds(900L * i)).toList();
+
+      assertThat(dues(schedule, start, quarters.size())).isEqualTo(quarters);
+    }
   }
 }
