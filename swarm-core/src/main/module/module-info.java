@@ -63,7 +63,8 @@ module io.swarm4j.core {
       io.swarm4j,
       io.swarm4j.engine,
       io.swarm4j.network,
-      io.swarm4j.server;
+      io.swarm4j.server,
+      io.swarm4j.spring;
   exports io.swarm4j.store.history to
       io.swarm4j;
   exports io.swarm4j.time.internal to

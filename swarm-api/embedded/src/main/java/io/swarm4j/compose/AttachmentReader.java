@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class AttachmentReader {
   static final Vocabulary KEYS =
       Vocabulary.of("aliases", "ipv4_address", "ipv6_address", "driver_opts")
+          .unsupported("gw_priority", "interface_name")
           .refuse("link_local_ips", "link-local addresses are not supported; remove the key")
           .refuse("mac_address", "a task's MAC address cannot be chosen; remove the key")
           .refuse("priority", "networks have no order in a swarm; remove the key");

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A section with fixed keys. Keys that its vocabulary does not have are reported when it is opened;
- * those that begin with {@code x-} are left alone.
+ * those that begin with {@code x-} only if they look like extensions of ours.
  */
 final class ComposeFields {
   private final Value section;
@@ -61,8 +61,10 @@ final class ComposeFields {
     boolean strict = section.reading().strict();
     if (vocabulary.knows(key) || (!strict && vocabulary.translates(key))) {
       values.put(key, section.child(key, entry));
-    } else if (!key.startsWith("x-") && (strict || !vocabulary.isHarmless(key))) {
-      String remedy = vocabulary.refused().get(key);
+    } else if (ExtensionKeys.isExtension(key)) {
+      checkExtension(key, entry);
+    } else if (strict || !vocabulary.isHarmless(key)) {
+      String remedy = vocabulary.remedy(key);
       section
           .reading()
           .drop(
@@ -75,9 +77,37 @@ final class ComposeFields {
     }
   }
 
+  /** The key may be the user's own, so only a hold, and only for a strict caller, is a fault. */
+  private void checkExtension(String key, Yaml.Entry entry) {
+    Optional<String> meant =
+        entry.anchored() || vocabulary.isReadElsewhere(key)
+            ? Optional.empty()
+            : ExtensionKeys.meant(key);
+    if (meant.isEmpty()) {
+      return;
+    }
+    String advice = "; did you mean " + meant.get() + "?";
+    if (ExtensionKeys.means(key, ExtensionReader.HOLD)
+        && entry.value() instanceof Yaml.Mapping hold
+        && hold.entries().keySet().stream().anyMatch(ExtensionReader.HOLD_KEYS::knows)) {
+      section
+          .reading()
+          .drop(
+              new ComposeFault(
+                  entry.mark(),
+                  Code.INVALID,
+                  section.under(key),
+                  key,
+                  "holds no release here" + advice));
+    } else {
+      section.reading().warn(entry.mark(), section.under(key), "has no effect here" + advice);
+    }
+  }
+
   private String meant(String key) {
     return vocabulary
         .nearest(key)
+        .or(() -> ExtensionKeys.meant(key))
         .map(near -> "; did you mean " + near + "?")
         .orElse("; remove it, or begin it with x- to have it ignored");
   }

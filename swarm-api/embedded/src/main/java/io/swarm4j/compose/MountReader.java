@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class MountReader {
   static final Vocabulary BIND =
       Vocabulary.of("propagation")
+          .unsupported("recursive")
           .skip("create_host_path", "the host path must exist on the node; remove the key")
           .refuse("selinux", "SELinux labels are not supported; remove the key");
-  static final Vocabulary VOLUME = Vocabulary.of("nocopy", "subpath");
+  static final Vocabulary VOLUME = Vocabulary.of("nocopy", "subpath").unsupported("labels");
   static final Vocabulary TMPFS = Vocabulary.of("size", "mode");
   static final Vocabulary LONG =
       Vocabulary.of(
               "type", "source", "target", "read_only", "consistency", "bind", "volume", "tmpfs")
+          .unsupported("image")
           .section("bind", BIND)
           .section("volume", VOLUME)
           .section("tmpfs", TMPFS);
@@ -218,7 +220,7 @@ final class MountReader {
     builder.noCopy(volume.bool("nocopy"));
     volume.ifPresent("subpath", Value::textIfAny, builder::subpath);
     ComposeFields tmpfs = fields.child("tmpfs", TMPFS);
-    tmpfs.ifPresent("size", value -> value.parse(Quantities::bytes), builder::tmpfsBytes);
+    tmpfs.ifPresent("size", Value::bytes, builder::tmpfsBytes);
     tmpfs.ifPresent("mode", GrantReader::mode, builder::tmpfsMode);
     if (type == null || target == null) {
       return null;

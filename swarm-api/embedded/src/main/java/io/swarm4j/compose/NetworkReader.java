@@ -32,6 +32,7 @@ final class NetworkReader {
               "ipam",
               "external",
               "name")
+          .unsupported("enable_ipv4")
           .section("ipam", IPAM);
 
   private NetworkReader() {}

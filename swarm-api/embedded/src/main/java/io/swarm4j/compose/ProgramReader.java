@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads which program stands for the image of a service. Deployments ignore that key. */
 final class ProgramReader {
-  private static final String KEY = "x-program";
+  static final String KEY = "x-program";
   static final Vocabulary KEYS =
       Vocabulary.of(
           "jar", "main", "command", "class_path", "jvm_options", "java_home", "external_names");
@@ -60,7 +60,13 @@ final class ProgramReader {
     keys.forEach(
         (key, value) -> {
           if (!KEYS.knows(key)) {
-            value.fault(Code.INVALID, key, "unknown key; write one of " + KEYS.known());
+            value.fault(
+                Code.INVALID,
+                key,
+                "unknown key; "
+                    + KEYS.nearest(key)
+                        .map(near -> "did you mean " + near + "?")
+                        .orElse("write one of " + KEYS.known()));
           }
         });
     List<String> kinds = Stream.of("jar", "main", "command").filter(keys::containsKey).toList();

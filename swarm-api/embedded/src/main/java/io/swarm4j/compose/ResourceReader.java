@@ -27,7 +27,8 @@ final class ResourceReader {
     ResourceRequirements plain = read(deploy);
     long memory = plain.limits() == null ? 0 : plain.limits().memoryBytes();
     return plain.withSwap(
-        service.map("memswap_limit", value -> value.parseOrDrop(text -> swapBytes(text, memory))),
+        service.map(
+            "memswap_limit", value -> value.parseOrDrop(text -> swapBytes(value, text, memory))),
         service.map("mem_swappiness", value -> value.parseOrDrop(ResourceReader::swappiness)));
   }
 
@@ -39,8 +40,8 @@ final class ResourceReader {
   }
 
   /** In a compose file the limit counts memory and swap space together, and 0 means none is set. */
-  private static @Nullable Long swapBytes(String text, long memory) {
-    long total = text.equals("-1") ? ResourceRequirements.UNLIMITED_SWAP : Quantities.bytes(text);
+  private static @Nullable Long swapBytes(Value value, String text, long memory) {
+    long total = text.equals("-1") ? ResourceRequirements.UNLIMITED_SWAP : value.bytes(text);
     if (total == 0) {
       return null;
     } else if (memory == 0) {
@@ -83,9 +84,7 @@ final class ResourceReader {
     long cpus =
         Optional.ofNullable(fields.map("cpus", value -> value.parse(Quantities::nanoCpus)))
             .orElse(0L);
-    long memory =
-        Optional.ofNullable(fields.map("memory", value -> value.parse(Quantities::bytes)))
-            .orElse(0L);
+    long memory = Optional.ofNullable(fields.map("memory", Value::bytes)).orElse(0L);
     return new Resources(cpus, memory, generic);
   }
 

@@ -52,6 +52,30 @@ final class ServiceKeys {
                 "ulimits",
                 "oom_score_adj",
                 "logging")
+            .readElsewhere(ProgramReader.KEY)
+            .unsupported(
+                "annotations",
+                "attach",
+                "blkio_config",
+                "cgroup",
+                "cpu_count",
+                "cpu_percent",
+                "cpu_period",
+                "cpu_rt_period",
+                "cpu_rt_runtime",
+                "develop",
+                "device_cgroup_rules",
+                "label_file",
+                "models",
+                "oom_kill_disable",
+                "post_start",
+                "pre_start",
+                "pre_stop",
+                "provider",
+                "pull_refresh_after",
+                "storage_opt",
+                "use_api_socket",
+                "uts")
             .section("deploy", DeployReader.KEYS)
             .section("healthcheck", HealthReader.KEYS);
     refuseUnused(keys);

@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.TaskSpecBuilder;
 import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.text.internal.Nearest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +44,7 @@ final class ServiceReader {
           .build();
 
   /** An extension: the dependency ends after the service that needs it. */
-  private static final String STOP_IN_REVERSE = "x-stop-in-reverse";
+  static final String STOP_IN_REVERSE = "x-stop-in-reverse";
 
   static final Vocabulary DEPENDENCY =
       Vocabulary.of("condition", STOP_IN_REVERSE)

@@ -22,6 +22,7 @@ final class StackReader {
       Vocabulary.of("version", "services", "networks", "volumes", "secrets", "configs")
           .refuse("name", "give the name when you deploy the stack; remove the key")
           .refuse("include", "include is not supported; use one file for each stack")
+          .unsupported("models")
           .refuse("Version", BUNDLE)
           .refuse("Services", BUNDLE);
 

@@ -1,6 +1,8 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.text.internal.AmbiguousNumbers;
+import io.swarm4j.text.internal.Nearest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -98,8 +100,34 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
             throw new IllegalArgumentException(
                 "is not a whole number from " + least + " to " + most);
           }
+          warnIfAmbiguous(text);
           return (int) number;
         });
+  }
+
+  /** A size, in bytes. */
+  @Nullable Long bytes() {
+    return parse(this::bytes);
+  }
+
+  /** A size that is a part of this value. */
+  long bytes(String text) {
+    long bytes = Quantities.bytes(text);
+    warnIfAmbiguous(text);
+    return bytes;
+  }
+
+  private void warnIfAmbiguous(String text) {
+    AmbiguousNumbers.otherReading(text)
+        .ifPresent(
+            other ->
+                reading.warn(
+                    mark,
+                    path,
+                    "'"
+                        + text
+                        + "' is ambiguous: its dot is read as a decimal point; for thousands write "
+                        + other));
   }
 
   @Nullable Boolean bool() {

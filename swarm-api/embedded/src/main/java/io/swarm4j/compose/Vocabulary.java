@@ -1,5 +1,6 @@
 package io.swarm4j.compose;
 
+import io.swarm4j.text.internal.Nearest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -8,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of one kind of section: those that are read, and those that are refused with advice. */
 final class Vocabulary {
   private final Set<String> known = new LinkedHashSet<>();
   private final Map<String, String> refused = new LinkedHashMap<>();
   private final Set<String> harmless = new HashSet<>();
+  private final Set<String> unsupported = new HashSet<>();
+  private final Set<String> readElsewhere = new HashSet<>();
   private final Set<String> translated = new HashSet<>();
   private final Map<String, Vocabulary> sections = new LinkedHashMap<>();
 
@@ -42,6 +46,29 @@ final class Vocabulary {
   Vocabulary translate(String key, String remedy) {
     translated.add(key);
     return refuse(key, remedy);
+  }
+
+  /** Keys of the Compose specification for which a swarm has nothing. */
+  Vocabulary unsupported(String... keys) {
+    unsupported.addAll(List.of(keys));
+    return this;
+  }
+
+  /** A key that belongs here, and is no part of the stack. */
+  Vocabulary readElsewhere(String key) {
+    readElsewhere.add(key);
+    return this;
+  }
+
+  boolean isReadElsewhere(String key) {
+    return readElsewhere.contains(key);
+  }
+
+  /** What to do instead of a key that other programs know; null for any other key. */
+  @Nullable String remedy(String key) {
+    return unsupported.contains(key)
+        ? key + " is not supported in a swarm; remove the key"
+        : refused.get(key);
   }
 
   /** The keys of the section under {@code key}, in which misplaced keys are looked for. */

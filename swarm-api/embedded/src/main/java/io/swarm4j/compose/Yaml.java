@@ -66,8 +66,16 @@ sealed interface Yaml {
     }
   }
 
-  /** A value under a key, where the key stands, and what becomes of the value in files below. */
-  record Entry(Mark mark, Yaml value, Below below) {
+  /**
+   * A value under a key, where the key stands, and what becomes of the value in files below.
+   *
+   * @param anchored whether the value has an anchor, and so is a template for other places
+   */
+  record Entry(Mark mark, Yaml value, Below below, boolean anchored) {
+    Entry(Mark mark, Yaml value, Below below) {
+      this(mark, value, below, false);
+    }
+
     Entry(Mark mark, Yaml value) {
       this(mark, value, Below.MERGED);
     }

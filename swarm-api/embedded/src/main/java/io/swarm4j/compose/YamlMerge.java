@@ -162,7 +162,9 @@ final class YamlMerge {
       case MERGED ->
           new Yaml.Entry(
               above.value() instanceof Yaml.Mapping ? below.mark() : above.mark(),
-              merge(path, below.value(), above.value()));
+              merge(path, below.value(), above.value()),
+              Yaml.Below.MERGED,
+              below.anchored() || above.anchored());
       case REPLACED -> above;
       case REMOVED -> null;
     };

@@ -199,7 +199,9 @@ final class YamlReader {
         value = new Yaml.Scalar(value.mark(), "", true);
       }
       weight = add(add(weight, key, mark), value, mark);
-      Yaml.Entry entry = new Yaml.Entry(keyMark, value, below);
+      boolean anchored =
+          !(valueEvent instanceof AliasEvent) && ((NodeEvent) valueEvent).getAnchor().isPresent();
+      Yaml.Entry entry = new Yaml.Entry(keyMark, value, below, anchored);
       boolean isMerge = key.plain() && key.text().equals(MERGE);
       Yaml.Entry first = isMerge ? merge : entries.putIfAbsent(key.text(), entry);
       if (first != null) {

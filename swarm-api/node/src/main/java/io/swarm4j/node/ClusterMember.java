@@ -121,6 +121,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
             : Advertised.address(settled, listen.port()).toString();
     file = new FormationFile(settings.directory());
     unsigned = Bootstrap.trial(settings).credentials();
+    secrets.stream()
+        .flatMap(each -> ClusterSecret.warning(each).stream())
+        .forEach(warning -> LOG.warn("the cluster's secret {}", warning));
     ClusterSecret secret = new ClusterSecret(secrets);
     Time time = settings.time();
     String name = "swarm-" + settings.hostname() + "-cluster";

@@ -22,8 +22,6 @@ import picocli.CommandLine.ParameterException;
  */
 final class ArgumentFiles {
   private static final String JOIN = "--join";
-  private static final Set<String> SECRET_OPTIONS =
-      Set.of(JOIN, "--key", "--unlock-key", "--cluster-secret", "--former-secret");
   private static final String TOKEN_PREFIX = "SWMTKN-";
 
   private final CommandLine command;
@@ -54,7 +52,7 @@ final class ArgumentFiles {
       expanded.add(argument.substring(1));
     } else if (!namesFile(argument)) {
       expanded.add(argument);
-    } else if (SECRET_OPTIONS.contains(option)) {
+    } else if (SecretArgument.OPTIONS.contains(option)) {
       expanded.addAll(option.equals(JOIN) ? joinArguments(argument) : List.of(argument));
     } else if (visited.add(path(argument).toAbsolutePath().normalize())) {
       try {

@@ -4,6 +4,7 @@ import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Printable;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.PicocliException;
@@ -35,7 +36,7 @@ public final class CommandLineRunner {
   private static int misused(ParameterException wrong, String[] args) {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
-    err.println(shown(String.valueOf(wrong.getMessage())));
+    err.println(shown(SecretArgument.hide(String.valueOf(wrong.getMessage()), List.of(args))));
     if (!(wrong instanceof SettingsException)) {
       UnmatchedArgumentException.printSuggestions(wrong, err);
       err.println("'" + command.getCommandSpec().qualifiedName() + " --help' lists the options.");

@@ -26,9 +26,9 @@ final class SecretOptions {
   void applyTo(SwarmNodeBuilder builder) {
     if (secret != null) {
       builder.secret(
-          SecretArgument.read(secret, "SWARM_CLUSTER_SECRET", System.getenv()),
+          SecretArgument.read(secret, SecretArgument.CLUSTER_SECRET, System.getenv()),
           Stream.ofNullable(accepted)
-              .map(each -> SecretArgument.read(each, "SWARM_FORMER_SECRET", System.getenv()))
+              .map(each -> SecretArgument.read(each, SecretArgument.FORMER_SECRET, System.getenv()))
               .toArray(String[]::new));
     }
   }

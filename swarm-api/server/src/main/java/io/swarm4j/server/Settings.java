@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.store.seal.FileErrors;
+import io.swarm4j.text.internal.Nearest;
 import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.Stack;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,6 +40,10 @@ import picocli.CommandLine.ParameterException;
 final class Settings implements IParameterPreprocessor {
   static final String FILE_OPTION = "--config";
   private static final String PREFIX = "SWARM_";
+
+  /** What an error may quote. Any other text may be the rest of a token that an editor wrapped. */
+  private static final String PLAIN_NAME =
+      "[a-zA-Z][a-z]{0,14}([._-][a-z]{1,15}){0,3}|[A-Z_]{1,30}";
 
   private final Supplier<?> command;
   private final Set<String> typedOnly;
@@ -94,10 +101,11 @@ final class Settings implements IParameterPreprocessor {
     if (file != null) {
       read(file, known, settings, faults);
     }
+    warnOfVariables(spec, known.keySet());
     Map<OptionSpec, Setting> variables = new LinkedHashMap<>();
     known.forEach(
         (name, option) -> {
-          String variable = PREFIX + name.toUpperCase(Locale.ROOT).replace('-', '_');
+          String variable = variable(name);
           String value = environment.get(variable);
           if (value != null && !value.isBlank()) { // an empty one is how many tools leave it out
             Setting setting = new Setting(option, value.strip(), "the variable " + variable);
@@ -173,14 +181,15 @@ final class Settings implements IParameterPreprocessor {
       OptionSpec option = known.get(name);
       Integer earlier = seen.putIfAbsent(name, i + 1);
       if (equals < 0) {
-        faults.add(place + ": expected NAME = VALUE, but found '" + withoutKeys(line) + "'");
+        faults.add(place + ": expected NAME = VALUE" + meant(line, known.keySet()));
       } else if (option == null) {
         faults.add(
             place
                 + ": unknown setting '"
-                + withoutKeys(name)
+                + (name.matches(PLAIN_NAME) ? name : Disclosure.HIDDEN)
                 + "'; there are "
-                + String.join(", ", known.keySet()));
+                + String.join(", ", known.keySet())
+                + meant(name, known.keySet()));
       } else if (earlier != null) {
         faults.add(place + ": '" + name + "' stands in line " + earlier + " already");
       } else {
@@ -194,9 +203,37 @@ final class Settings implements IParameterPreprocessor {
     }
   }
 
-  /** A line that is no setting may be the rest of a token that an editor has wrapped. */
-  private static String withoutKeys(String text) {
-    return text.replaceAll("[0-9A-Za-z+/]{16,}", Disclosure.HIDDEN);
+  /** Names the setting that a line begins with, and quotes nothing: the rest may be a secret. */
+  private static String meant(String line, Set<String> known) {
+    String word =
+        line.replaceFirst("(?i)^(export\\s+)?(SWARM_|swarm4j\\.)?([\\w.-]*)(?s:.*)", "$3");
+    return Nearest.setting(word, known)
+        .map(name -> "; did you mean '" + name + " = ...'?")
+        .orElse("");
+  }
+
+  /** Other programs and our tasks have variables with this prefix, too, so none is refused. */
+  private void warnOfVariables(CommandSpec spec, Set<String> known) {
+    Set<String> read = new HashSet<>(SecretArgument.VARIABLES);
+    read.add(variable("config"));
+    known.forEach(name -> read.add(variable(name)));
+    for (String name : new TreeSet<>(environment.keySet())) {
+      if (name.matches("SWARM(4J)?_.*") && !read.contains(name) && !name.equals("SWARM4J_HOME")) {
+        Nearest.setting(name.substring(name.indexOf('_')), known)
+            .map(
+                meant ->
+                    "warning: the variable "
+                        + name
+                        + " has no effect; did you mean "
+                        + variable(meant)
+                        + "?")
+            .ifPresent(spec.commandLine().getErr()::println);
+      }
+    }
+  }
+
+  private static String variable(String setting) {
+    return PREFIX + setting.toUpperCase(Locale.ROOT).replace('-', '_');
   }
 
   /** What stands after the equals sign, without comment and quotes. */
@@ -253,7 +290,7 @@ final class Settings implements IParameterPreprocessor {
       trial.parseArgs(setting.arguments().toArray(String[]::new));
       return setting.name().equals("data") ? PathSettings.mistypedDirectory(setting.value()) : null;
     } catch (ParameterException wrong) {
-      return wrong.getMessage();
+      return SecretArgument.hide(String.valueOf(wrong.getMessage()), setting.arguments());
     }
   }
 

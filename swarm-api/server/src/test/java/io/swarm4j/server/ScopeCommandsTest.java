@@ -60,6 +60,9 @@ class ScopeCommandsTest {
   @Test
   void aWrongNameOrLimitCreatesNothing() {
     assertThat(run("scope create Acme")).startsWith("1 ").contains("Acme", "lower-case");
+    assertThat(run("scope create acme --quota task=1")).contains("did you mean tasks?");
+    assertThat(run("scope create acme --quota tasks=1.000")).contains("give 1000", "ambiguous");
+    assertThat(run("scope create acme --quota memory=2.048m")).contains("give 2048m", "ambiguous");
     assertThat(run("scope create acme --quota gpu=1")).contains("'gpu=1'", "cpu, memory, tasks");
     for (String limit :
         "tasks=1.5 tasks=1k tasks=-1 tasks cpu=2g memory=lots memory=9999999999t".split(" ")) {

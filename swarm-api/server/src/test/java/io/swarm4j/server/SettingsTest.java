@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.node.TestCluster;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -307,5 +309,56 @@ class SettingsTest {
   void aFileThatIsNotThereIsNamed() {
     assertThatThrownBy(() -> parse(Map.of(), "--config", "/nowhere/node.conf"))
         .hasMessage("/nowhere/node.conf: there is no such file");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cluster-secret: SECRET",
+        "cluster-secret SECRET",
+        "cluster-secret: SECRET==",
+        "cluster_secret = SECRET",
+        "SWARM_CLUSTER_SECRET=SECRET",
+        "secret = SECRET",
+        "join = SECRET",
+        "SECRET",
+        "SECRET="
+      })
+  void noErrorQuotesASecret(String line) throws IOException {
+    Path file = file(line.replaceFirst("(?<!_)SECRET", "3f2b8c1e-9a7d-4e5f-b6c3-0d1e2f3a4b5c"));
+
+    assertThatThrownBy(() -> parse(Map.of(), "--config", file.toString()))
+        .hasMessageContaining("node.conf:1: ")
+        .message()
+        .doesNotContain("3f2b8c1e", "9a7d", "0d1e2f3a4b5c")
+        .matches(
+            text ->
+                line.matches("join.*|SECRET=?") || text.endsWith("mean 'cluster-secret = ...'?"));
+  }
+
+  @Test
+  void aMisspeltOptionOrVariableIsNamedWithoutItsSecret() {
+    String secret = "3f2b8c1e-9a7d-4e5f-b6c3-0d1e2f3a4b5c";
+    StringWriter said = new StringWriter();
+    Map<String, String> environment =
+        Map.of(
+            "SWARM_CLUSTER_SECERT",
+            secret,
+            "SWARM_JOIN_TOKEN",
+            "t",
+            "SWARM_JAVA_OPTS",
+            "",
+            "SWARM_TASK_ID",
+            "");
+
+    CommandLineRunner.execute(
+        NodeCommand.line(JvmImages.NONE, environment).setErr(new PrintWriter(said)),
+        "--cluster-secert",
+        secret);
+
+    assertThat(said.toString()).contains("'--cluster-secert'").doesNotContain(secret);
+    assertThat(said.toString().lines().filter(line -> line.startsWith("warning")))
+        .containsExactly(
+            "warning: the variable SWARM_CLUSTER_SECERT has no effect; did you mean SWARM_CLUSTER_SECRET?");
   }
 }

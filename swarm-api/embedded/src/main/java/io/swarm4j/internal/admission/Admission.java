@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
@@ -104,6 +105,7 @@ public final class Admission {
   public ServiceSpec changedService(Service service, ServiceSpec wanted) {
     ServiceSpec spec = Review.admitted(state, service, wanted);
     requireChangeable(service, spec);
+    LabelWarnings.log(service.spec(), spec);
     return spec;
   }
 
@@ -361,6 +363,7 @@ public final class Admission {
    * @param surroundings what it has to fit into
    */
   public static void newNetwork(State state, NetworkSpec spec, NetworkSurroundings surroundings) {
+    LabelWarnings.log("network", spec.name(), spec.labels());
     Network taken = state.networkNamed(spec.name());
     if (taken != null) {
       throw new ConflictException(

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.Node;
@@ -41,6 +42,7 @@ public final class ReferenceWarnings {
         warnings.add(spec.name() + ": no node satisfies " + constraint + ", since " + misnomer);
       }
     }
+    warnings.addAll(LabelWarnings.of(spec));
     return warnings;
   }
 

@@ -3,12 +3,15 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.text.internal.AmbiguousNumbers;
+import io.swarm4j.text.internal.Nearest;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -39,6 +42,7 @@ final class QuotaText {
   }
 
   private static Resource resource(String name, String limit) {
+    List<String> names = Arrays.stream(Resource.values()).map(QuotaText::name).toList();
     return Arrays.stream(Resource.values())
         .filter(each -> name(each).equals(name))
         .findAny()
@@ -47,9 +51,10 @@ final class QuotaText {
                 invalid(
                     limit,
                     "RESOURCE=AMOUNT for one of "
-                        + Arrays.stream(Resource.values())
-                            .map(QuotaText::name)
-                            .collect(Collectors.joining(", "))));
+                        + String.join(", ", names)
+                        + Nearest.setting(name, names)
+                            .map(near -> "; did you mean " + near + "?")
+                            .orElse("")));
   }
 
   private static long amount(Resource resource, String text, String limit) {
@@ -58,6 +63,11 @@ final class QuotaText {
     ApiException refusal = invalid(limit, "an amount such as " + example + ", or unlimited");
     if (!parts.matches() || (parts.group(2) != null && !isBytes(resource))) {
       throw refusal;
+    }
+    Optional<String> thousands = AmbiguousNumbers.otherReading(text);
+    if (resource != Resource.CPU && thousands.isPresent()) {
+      throw invalid(
+          limit, thousands.get() + " or a number without the dot, which is ambiguous here");
     }
     BigDecimal number = new BigDecimal(parts.group(1));
     if (resource == Resource.CPU) {

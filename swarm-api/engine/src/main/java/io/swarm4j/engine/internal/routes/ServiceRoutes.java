@@ -18,6 +18,7 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.ServiceJson;
 import io.swarm4j.engine.json.ServiceSpecJson;
 import io.swarm4j.engine.json.ServiceTexts;
+import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Payload;
@@ -27,6 +28,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.View;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /services}. */
@@ -85,7 +87,8 @@ public final class ServiceRoutes {
             service ->
                 Answers.json(
                     201,
-                    warnings(Json.object().put("ID", service.id().toString()), body.warnings())));
+                    warnings(
+                        Json.object().put("ID", service.id().toString()), warnings(body, spec))));
   }
 
   @SuppressWarnings("NullAway") // builders of other modules do not show what may be null
@@ -98,6 +101,10 @@ public final class ServiceRoutes {
     synchronized (names) {
       return names.next(name -> view.serviceNamed(name) != null);
     }
+  }
+
+  private static List<String> warnings(Fields body, ServiceSpec spec) {
+    return Stream.concat(body.warnings().stream(), LabelWarnings.of(spec).stream()).toList();
   }
 
   private static ObjectNode warnings(ObjectNode target, List<String> warnings) {
@@ -135,7 +142,7 @@ public final class ServiceRoutes {
         .services()
         .asGiven()
         .updateAsync(id, version, with(login, SwapFields.kept(call, spec, present.spec())))
-        .thenApply(service -> updated(body.warnings()));
+        .thenApply(service -> updated(warnings(body, spec)));
   }
 
   private static Response updated(List<String> warnings) {

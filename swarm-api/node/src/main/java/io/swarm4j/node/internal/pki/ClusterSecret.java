@@ -6,11 +6,14 @@ import io.swarm4j.model.Check;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.time.Chance;
+import java.io.File;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -32,6 +35,13 @@ public final class ClusterSecret {
   private static final int NONCE_BYTES = 32;
   private static final String HMAC = "HmacSHA256";
   private static final byte[] SALT = "swarm4j cluster secret 1".getBytes(UTF_8);
+
+  private static final Pattern FILE =
+      Pattern.compile(
+          "(@|file:|classpath:)?(~|\\.{1,2}|[A-Za-z]:)?[/\\\\][\\w./\\\\-]+|(@|file:|classpath:)[a-z0-9./_-]+|([a-z_-]+/)+[a-z._-]+");
+  private static final Pattern VARIABLE =
+      Pattern.compile(
+          "\\$([A-Z_][A-Z0-9_]*|[a-z_]+)|%\\w+%|.*(\\$\\{[\\w.:-]+}|\\$\\([\\w ./<-]+\\)|\\{\\{[\\w .|-]+}}).*");
 
   private final List<SecretKeySpec> keys;
 
@@ -74,6 +84,27 @@ public final class ClusterSecret {
         .that(stripped.size() <= MOST, "secret", stripped.size() + " secrets", "at most " + MOST)
         .orThrow();
     return stripped;
+  }
+
+  /**
+   * Why a secret that {@link #check} accepts is probably a mistake, which leaves a cluster with one
+   * that can be guessed. It is not refused, because clusters exist that have it.
+   */
+  public static Optional<String> warning(String secret) {
+    // One in 64 random secrets in Base64 begins with a slash; those have capitals.
+    boolean path =
+        FILE.matcher(secret).matches()
+            && !(secret.matches("[A-Za-z0-9/]*[A-Z][A-Za-z0-9/]*") && !new File(secret).exists());
+    if (path || new File(secret).isFile()) {
+      return Optional.of(
+          "looks like the name of a file, and that name is the secret now. To read the file,"
+              + " write @ before its name in node.conf or an option; in Java and Spring, pass its content");
+    }
+    return VARIABLE.matcher(secret).matches()
+        ? Optional.of(
+            "looks like a variable that was not expanded, and that text is the secret now. Pass"
+                + " its value; node.conf has no variables, but takes @FILE")
+        : Optional.empty();
   }
 
   public static Payload nonce() {

@@ -1,17 +1,20 @@
-package io.swarm4j.compose;
+package io.swarm4j.text.internal;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /** Finds the name that the user probably meant. */
-final class Nearest {
+public final class Nearest {
   private static final int SHORTEST = 3; // shorter words are close to everything
   private static final int LONGEST = 40;
 
   private Nearest() {}
 
   /** The closest candidate within a third of the word's length; the first of equals. */
-  static Optional<String> of(String word, Collection<String> candidates) {
+  public static Optional<String> of(String word, Collection<String> candidates) {
     String best = null;
     int bestDistance = Math.max(1, word.length() / 3) + 1;
     if (word.length() >= SHORTEST && word.length() <= LONGEST) {
@@ -24,6 +27,30 @@ final class Nearest {
       }
     }
     return Optional.ofNullable(best);
+  }
+
+  /**
+   * The setting that a key probably means. Case and separators do not count, and a key may lack the
+   * front of a name, as {@code members} does of {@code cluster.members}.
+   */
+  public static Optional<String> setting(String key, Collection<String> names) {
+    Map<String, String> bySpelling = new LinkedHashMap<>();
+    names.forEach(name -> bySpelling.putIfAbsent(letters(name), name));
+    for (String name : names) {
+      for (int i = 0; i < name.length(); i++) {
+        if (name.charAt(i) == '.' || name.charAt(i) == '-') {
+          bySpelling.putIfAbsent(letters(name.substring(i)), name);
+        }
+      }
+    }
+    String word = letters(key);
+    return Optional.ofNullable(bySpelling.get(word))
+        .or(() -> of(word, bySpelling.keySet()).map(bySpelling::get));
+  }
+
+  /** A key in lower case, without its separators. */
+  public static String letters(String key) {
+    return key.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
   }
 
   /** How many edits, or swaps of neighbours, lead from one word to the other. */

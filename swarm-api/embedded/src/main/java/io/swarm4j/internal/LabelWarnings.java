@@ -1,0 +1,105 @@
+package io.swarm4j.internal;
+
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.text.internal.Nearest;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds labels of ours that have no effect, because they are misspelt or on the wrong kind of
+ * object. They are not refused: any label can be a note of its user.
+ */
+public final class LabelWarnings {
+  private static final Logger LOG = LoggerFactory.getLogger(LabelWarnings.class);
+  private static final String PREFIX = "swarm4j.";
+  private static final String SERVICE = "service";
+  private static final String NODE = "node";
+
+  /** The kind of object that each label is for, by its name after the prefix. */
+  private static final Map<String, String> KINDS = new LinkedHashMap<>();
+
+  static {
+    add(SERVICE, "update.", "before canaries canary-share promote-after approval");
+    add(SERVICE, "placement.", "near apart topology prefer priority");
+    add(SERVICE, "moves.", "max-missing parallelism on-drain on-placement-change local-data");
+    add(SERVICE, "lb.", "algorithm drain proxy-protocol proxy-protocol-in same-node-first");
+    add(SERVICE, "lb.", "stickiness max-connections max-per-backend idle-timeout slow-start");
+    add(SERVICE, "", "dns.members scopes.router");
+    add(SERVICE, "", "worker worker.version worker.declaration worker.seen");
+    add(NODE, "", "pool reserved.cpus reserved.memory cpu.overcommit drain.timeout");
+    add(NODE, "", "drained-until-restart replaced");
+  }
+
+  private LabelWarnings() {}
+
+  private static void add(String kind, String group, String names) {
+    List.of(names.split(" ")).forEach(name -> KINDS.put(group + name, kind));
+  }
+
+  /** Logs those of an object, for callers that get no answer but the object. */
+  public static void log(String kind, String name, Map<String, String> labels) {
+    of(kind, name, labels).forEach(LOG::warn);
+  }
+
+  /** Logs those that a change of a service brings. */
+  public static void log(ServiceSpec before, ServiceSpec after) {
+    List<String> former = of(before);
+    of(after).stream().filter(warning -> !former.contains(warning)).forEach(LOG::warn);
+  }
+
+  /** Of a service's own labels, and those of its containers. */
+  public static List<String> of(ServiceSpec spec) {
+    List<String> warnings = new ArrayList<>(of(SERVICE, spec.name(), spec.labels()));
+    warnings.addAll(of("container", spec.name(), spec.task().container().labels()));
+    return warnings;
+  }
+
+  /**
+   * Of the labels of one object.
+   *
+   * @param kind such as {@code node} or {@code network}
+   */
+  static List<String> of(String kind, String name, Map<String, String> labels) {
+    List<String> warnings = new ArrayList<>();
+    for (String label : new TreeSet<>(labels.keySet())) {
+      advice(kind, label)
+          .map(advice -> name + ": the label " + label + " has no effect on a " + kind + advice)
+          .ifPresent(warnings::add);
+    }
+    return warnings;
+  }
+
+  private static Optional<String> advice(String kind, String label) {
+    if (label.startsWith(PREFIX) && kind.equals(KINDS.get(label.substring(PREFIX.length())))) {
+      return Optional.empty();
+    }
+    String[] parts = label.toLowerCase(Locale.ROOT).replaceFirst("^io\\.", "").split("[._-]", 2);
+    boolean ours = parts[0].equals("swarm4j") && !label.startsWith("io.");
+    if (parts.length < 2 || Nearest.of(parts[0], List.of("swarm4j")).isEmpty()) {
+      return Optional.empty();
+    }
+    // With a prefix that is nearly ours, as that of the labels on our containers, the rest must
+    // fit.
+    Optional<String> meant =
+        ours
+            ? Nearest.setting(parts[1], KINDS.keySet())
+            : Optional.of(parts[1]).filter(KINDS::containsKey);
+    return meant
+        .map(name -> "; did you mean " + PREFIX + name + place(name, kind) + "?")
+        .or(() -> Optional.of("; there is no such label").filter(any -> ours));
+  }
+
+  private static String place(String name, String kind) {
+    String right = KINDS.get(name);
+    return kind.equals(right)
+        ? ""
+        : " on the " + right + (SERVICE.equals(right) ? " (deploy.labels in a compose file)" : "");
+  }
+}
