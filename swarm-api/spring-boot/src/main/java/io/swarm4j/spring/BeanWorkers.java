@@ -9,13 +9,16 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -46,6 +49,7 @@ final class BeanWorkers
   private final ConfigurableListableBeanFactory beans;
   private final CountDownLatch started = new CountDownLatch(1);
   private volatile @Nullable List<WorkerMethod> declared;
+  private final AtomicBoolean ended = new AtomicBoolean();
   private volatile boolean running;
   private volatile boolean closing;
 
@@ -102,6 +106,11 @@ final class BeanWorkers
   /** No annotation is left without effect, now that the beans' own classes are known. */
   @Override
   public void afterSingletonsInstantiated() {
+    PropertyCheck properties = new PropertyCheck(context.getEnvironment());
+    if (hasMember(beans)) {
+      properties.refuseInCluster();
+    }
+    properties.warn();
     List<WorkerMethod> methods = methods();
     if (!methods.isEmpty()) {
       beans.getBeansOfType(Swarm.class); // also where beans are lazy
@@ -127,24 +136,43 @@ final class BeanWorkers
   @Override
   public void start() {
     running = true;
+    if (!hasStarted() && beans instanceof DefaultSingletonBeanRegistry singletons) {
+      // A start that fails from now on destroys the beans without an event, the last one first.
+      singletons.registerDisposableBean(getClass().getName() + ".workers", this::endWorkers);
+    }
     started.countDown();
   }
 
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     closing |= event.getApplicationContext() == context;
+    if (closing && !running) { // stopped or paused before, and therefore not stopped again
+      endWorkers();
+    }
   }
 
   /** Workers end before any bean is destroyed. A context that only pauses keeps its swarm. */
   @Override
   public void stop() {
     running = false;
-    if (closing && hasWorkers()) {
-      if (ClassUtils.isPresent("io.swarm4j.node.SwarmNode", context.getClassLoader())) {
+    if (closing) {
+      endWorkers();
+    }
+  }
+
+  private void endWorkers() {
+    if (!ended.getAndSet(true) && hasWorkers()) {
+      if (hasMember(beans)) {
         Members.close(beans);
       }
       beans.getBeansOfType(Swarm.class).values().forEach(Swarm::close);
     }
+  }
+
+  /** Whether the application has a bean that is a member of a cluster. */
+  static boolean hasMember(ListableBeanFactory beans) {
+    return ClassUtils.isPresent("io.swarm4j.node.SwarmNode", BeanWorkers.class.getClassLoader())
+        && Members.exist(beans);
   }
 
   /** Whether the application has declared any, by annotations or by beans. */
@@ -155,6 +183,10 @@ final class BeanWorkers
 
   /** Loaded only where the optional artifact is. */
   private static final class Members {
+    static boolean exist(ListableBeanFactory beans) {
+      return beans.getBeanNamesForType(SwarmNode.class, true, false).length > 0;
+    }
+
     static void close(ConfigurableListableBeanFactory beans) {
       beans.getBeansOfType(SwarmNode.class).values().forEach(SwarmNode::close);
     }

@@ -5,12 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
+import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Settings below {@code swarm4j.cluster}; {@code spring-configuration-metadata.json} describes
- * them. An unknown one fails the start, because a misspelt one could leave a member on its own.
+ * them. {@link PropertyCheck} finds the unknown ones.
  */
-@ConfigurationProperties(prefix = ClusterProperties.PREFIX, ignoreUnknownFields = false)
+@ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(
     @DefaultValue List<String> members,
     @Nullable String dnsName,
@@ -23,6 +30,45 @@ record ClusterProperties(
     @Nullable String hostname,
     @Nullable Duration failover) {
   static final String PREFIX = "swarm4j.cluster";
+
+  /** An empty text, as from {@code ${NAME:}}, is left out. */
+  ClusterProperties {
+    members = members.stream().filter(StringUtils::hasText).toList();
+    dnsName = given(dnsName);
+    id = given(id);
+    secret = given(secret);
+    acceptedSecrets = acceptedSecrets.stream().filter(StringUtils::hasText).toList();
+    listen = given(listen);
+    advertise = given(advertise);
+    hostname = given(hostname);
+  }
+
+  private static @Nullable String given(@Nullable String text) {
+    return StringUtils.hasText(text) ? text : null;
+  }
+
+  /** Whether the application has any of them. */
+  static boolean arePresent(Environment environment) {
+    ConfigurationPropertyName prefix = ConfigurationPropertyName.of(PREFIX);
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source.containsDescendantOf(prefix) == ConfigurationPropertyState.PRESENT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Fails rather than leave each copy with a swarm of its own.
+   *
+   * @throws IllegalStateException if the application lacks the classes of a member
+   */
+  static void requireNodeArtifact(@Nullable ClassLoader classes) {
+    if (!ClassUtils.isPresent("io.swarm4j.node.SwarmNode", classes)) {
+      throw new IllegalStateException(
+          "the properties below " + PREFIX + " need the dependency io.swarm4j:swarm-node");
+    }
+  }
 
   /** Without the secrets. */
   @Override

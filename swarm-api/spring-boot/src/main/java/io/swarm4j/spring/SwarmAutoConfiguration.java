@@ -16,6 +16,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -39,6 +40,11 @@ public class SwarmAutoConfiguration {
       SwarmProperties settings,
       ListableBeanFactory beans,
       ObjectProvider<SwarmCustomizer> customizers) {
+    if (!BeanWorkers.hasMember(beans)) {
+      beans
+          .getBeanProvider(ConfigurableEnvironment.class)
+          .ifUnique(environment -> new PropertyCheck(environment).refuseWhenAlone());
+    }
     Swarm.Builder builder =
         Swarm.builder()
             .name(settings.name())

@@ -14,20 +14,19 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyState;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.ResolvableType;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
-import org.springframework.util.ClassUtils;
 
 /**
  * Makes the application a member of a cluster, if it has any property below {@code
@@ -45,19 +44,43 @@ class SwarmClusterAutoConfiguration {
   static final class Configured implements Condition {
     @Override
     public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-      ConfigurationPropertyName prefix = ConfigurationPropertyName.of(ClusterProperties.PREFIX);
-      for (ConfigurationPropertySource source :
-          ConfigurationPropertySources.get(context.getEnvironment())) {
-        if (source.containsDescendantOf(prefix) == ConfigurationPropertyState.PRESENT) {
-          if (!ClassUtils.isPresent("io.swarm4j.node.SwarmNode", context.getClassLoader())) {
-            throw new IllegalStateException(
-                "the properties below " + prefix + " need the dependency io.swarm4j:swarm-node");
-          }
-          return true;
-        }
+      if (!ClusterProperties.arePresent(context.getEnvironment())) {
+        return false;
       }
-      return false;
+      ClusterProperties.requireNodeArtifact(context.getClassLoader());
+      return true;
     }
+  }
+
+  /** Defines the beans of this class where its condition was false at build time. */
+  static void register(BeanDefinitionRegistry registry, ListableBeanFactory beans) {
+    SwarmClusterAutoConfiguration cluster = new SwarmClusterAutoConfiguration();
+    if (beans.getBeanNamesForType(SwarmNode.class, true, false).length == 0) {
+      RootBeanDefinition node =
+          new RootBeanDefinition(
+              SwarmNode.class,
+              () ->
+                  cluster.swarmNode(
+                      beans.getBean(SwarmProperties.class),
+                      beans.getBean(ClusterProperties.class),
+                      beans,
+                      beans.getBean(BeanWorkers.class),
+                      beans.getBeanProvider(
+                          ResolvableType.forClassWithGenerics(
+                              Consumer.class, SwarmNodeBuilder.class))));
+      node.setDestroyMethodName("close");
+      registry.registerBeanDefinition("swarmNode", node);
+    }
+    RootBeanDefinition swarm =
+        new RootBeanDefinition(Swarm.class, () -> cluster.swarm(beans.getBean(SwarmNode.class)));
+    swarm.setDestroyMethodName("");
+    registry.removeBeanDefinition("swarm");
+    registry.registerBeanDefinition("swarm", swarm);
+    registry.registerBeanDefinition(
+        "swarmClusterTroubles",
+        new RootBeanDefinition(
+            ClusterTroubles.class,
+            () -> cluster.swarmClusterTroubles(beans.getBean(SwarmNode.class))));
   }
 
   /** The application's member. It does not wait for the others. */
@@ -69,6 +92,7 @@ class SwarmClusterAutoConfiguration {
       ListableBeanFactory beans,
       BeanWorkers lifecycle,
       ObjectProvider<Consumer<SwarmNodeBuilder>> customizers) {
+    new PropertyCheck(beans.getBean(Environment.class)).refuseInCluster();
     check(swarm, cluster);
     if (beans.getBeanNamesForType(SwarmCustomizer.class).length > 0) {
       LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)

@@ -1,6 +1,7 @@
 package io.swarm4j.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.Call;
@@ -29,6 +30,7 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.scheduling.annotation.Async;
 
@@ -256,5 +258,34 @@ class BeanWorkersTest {
     assertThatThrownBy(context(application)::refresh)
         .hasMessageContaining(" of bean '")
         .hasMessageContaining(hint);
+  }
+
+  @Test
+  void workersOfAStoppedContextEndBeforeTheirBeanIsDestroyed() throws InterruptedException {
+    Shop shop;
+    try (AnnotationConfigApplicationContext context = context(Shop.class)) {
+      context.refresh();
+      shop = context.getBean(Shop.class);
+      assertThat(shop.billed.take()).isEqualTo("begins");
+      context.stop();
+    }
+    assertThat(shop.billed).containsExactly("ends", "destroyed");
+  }
+
+  @Test
+  void workersEndBeforeTheirBeanIsDestroyedIfTheStartFailsLate() {
+    AnnotationConfigApplicationContext context = context(Shop.class);
+    CompletableFuture<Shop> shop = new CompletableFuture<>();
+    context.addApplicationListener(
+        event -> {
+          if (event instanceof ContextRefreshedEvent) {
+            shop.complete(context.getBean(Shop.class));
+            assertThatCode(shop.join().billed::take).doesNotThrowAnyException();
+            throw new IllegalStateException("the port is in use");
+          }
+        });
+
+    assertThatThrownBy(context::refresh).hasMessage("the port is in use");
+    assertThat(shop.join().billed).containsExactly("ends", "destroyed");
   }
 }

@@ -19,11 +19,14 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -112,7 +115,9 @@ class SwarmClusterAutoConfigurationTest {
       value = {
         "swarm4j.cluster.members=|swarm4j.cluster.members",
         "swarm4j.cluster.members=127.0.0.1:1,127.0.0.1:5|2 have no quorum",
-        "swarm4j.cluster.member=127.0.0.1:1|swarm4j.cluster.member]",
+        "swarm4j.cluster.member=127.0.0.1:1|swarm4j.cluster.member; did you mean swarm4j.cluster.members?",
+        "swarm4j.cluster.secrte=too short|did you mean swarm4j.cluster.secret?",
+        "swarm4j.cluster.data-directory=/a|did you mean swarm4j.data-directory?",
         "swarm4j.cluster.dns-name=localhost|swarm4j.cluster.expected",
         "swarm4j.cluster.secret=too short|at least 16 characters",
         "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
@@ -132,5 +137,50 @@ class SwarmClusterAutoConfigurationTest {
         .hasMessageContaining(message)
         .hasMessageNotContaining(SECRET)
         .hasMessageNotContaining("too short");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "swarm4j.members=a,b,c|members",
+        "swarm4j.members[1]=b|members",
+        "swarm4j.clsuter.members=a,b,c|members",
+        "swarm4j.node.members=a,b,c|members",
+        "spring.swarm4j.cluster.members=a,b,c|members",
+        "swarm4j.dnsName=shop|dns-name"
+      })
+  void otherMembersInTheWrongPlaceFailTheStart(String wrong, String meant) {
+    assertThatThrownBy(() -> start(wrong))
+        .rootCause()
+        .hasMessageContainingAll(
+            "did you mean swarm4j.cluster." + meant + "?", "a swarm of its own");
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void otherUnknownPropertiesAreWarnedOfWithoutTheirValues(CapturedOutput log) {
+    start(
+            "swarm4j.worker=2",
+            "swarm4j.secret=" + SECRET,
+            "swarm4j.members=a",
+            "swarm4j.publishOnLocalhost=false")
+        .close();
+
+    assertThat(log.getAll())
+        .contains(
+            "swarm4j.worker; did you mean swarm4j.workers?",
+            "swarm4j.secret; did you mean swarm4j.cluster.secret?")
+        .doesNotContain(SECRET, "unknown property swarm4j.publish");
+  }
+
+  @Test
+  void emptyPropertiesAreLeftOut() {
+    assertThat(
+            new ClusterProperties(
+                List.of("a", ""), "", null, "", "s", List.of(""), "", " ", "", null))
+        .isEqualTo(
+            new ClusterProperties(
+                List.of("a"), null, null, null, "s", List.of(), null, null, null, null));
   }
 }

@@ -1,0 +1,160 @@
+package io.swarm4j.spring;
+
+import io.swarm4j.text.internal.Nearest;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import org.springframework.boot.context.properties.source.ConfigurationProperty;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.core.env.Environment;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
+
+/**
+ * Finds properties of ours that nothing reads, and names the nearest right one. Spring's own check
+ * would print their values, of which one may be a misspelt secret.
+ */
+final class PropertyCheck {
+  private static final String ROOT = "swarm4j";
+  private static final String CLUSTER = "cluster.";
+  private static final List<String> KNOWN =
+      Stream.concat(names("", SwarmProperties.class), names(CLUSTER, ClusterProperties.class))
+          .toList();
+
+  private final Map<String, Unread> unread = new LinkedHashMap<>();
+  private final Set<Unread> lostMembers = new LinkedHashSet<>();
+
+  /**
+   * A property without effect.
+   *
+   * @param meant the nearest right one, below the root
+   * @param fromSystem whether it is a variable or system property, which all programs share
+   */
+  private record Unread(String name, @Nullable String meant, boolean fromSystem) {
+    @Override
+    public String toString() {
+      return "unknown property "
+          + name
+          + (meant == null ? "" : "; did you mean " + ROOT + "." + meant + "?");
+    }
+  }
+
+  PropertyCheck(Environment environment) {
+    for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
+      if (source instanceof IterableConfigurationPropertySource names) {
+        Object origin = source.getUnderlyingSource();
+        boolean variables = origin instanceof SystemEnvironmentPropertySource;
+        boolean system =
+            origin instanceof PropertySource<?> named
+                && named
+                    .getName()
+                    .equals(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
+        for (ConfigurationPropertyName name : names) {
+          Unread found = check(name, variables, variables || system);
+          if (found != null) {
+            unread.putIfAbsent(found.name, found);
+            if (namesOtherMembers(found, name, source, environment)) {
+              lostMembers.add(found);
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static Stream<String> names(String prefix, Class<? extends Record> type) {
+    return Stream.of(type.getRecordComponents())
+        .map(RecordComponent::getName)
+        .map(name -> prefix + name.replaceAll("[A-Z]", "-$0").toLowerCase(Locale.ROOT));
+  }
+
+  private static @Nullable Unread check(
+      ConfigurationPropertyName name, boolean variable, boolean fromSystem) {
+    List<String> words = new ArrayList<>();
+    for (int i = 0; i < name.getNumberOfElements(); i++) {
+      if (!name.isNumericIndex(i)) {
+        words.add(name.getElement(i, Form.DASHED));
+      }
+    }
+    int root = words.indexOf(ROOT);
+    if (root < 0 || root == words.size() - 1 || (root > 0 && !words.get(0).equals("spring"))) {
+      return null;
+    }
+    String key = String.join(".", words.subList(root + 1, words.size()));
+    if (root == 0 && KNOWN.stream().anyMatch(known -> binds(key, known, variable))) {
+      return null;
+    }
+    Optional<String> meant = Nearest.setting(key, KNOWN);
+    if (meant.isEmpty() && key.contains(".")) {
+      meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN); // one level too deep
+    }
+    return meant.isPresent() || !fromSystem
+        ? new Unread(String.join(".", words), meant.orElse(null), fromSystem)
+        : null;
+  }
+
+  /** A list of one member does no harm by being ignored. */
+  private static boolean namesOtherMembers(
+      Unread found,
+      ConfigurationPropertyName name,
+      ConfigurationPropertySource source,
+      Environment environment) {
+    boolean list = "cluster.members".equals(found.meant);
+    boolean dns = "cluster.dns-name".equals(found.meant) && found.name.contains("dns");
+    ConfigurationProperty property = list || dns ? source.getConfigurationProperty(name) : null;
+    if (property == null) {
+      return false;
+    }
+    String value = environment.resolvePlaceholders(property.getValue().toString());
+    return dns ? !value.isBlank() : value.contains(",") || name.toString().endsWith("[1]");
+  }
+
+  /** In the name of a variable, an underscore can also stand for a hyphen. */
+  private static boolean binds(String key, String known, boolean variable) {
+    return key.replace("-", "").equals(known.replace("-", ""))
+        || (variable && key.equals(known.replace('-', '.')));
+  }
+
+  /**
+   * Fails the start for an unknown property of a cluster, which could leave a member on its own.
+   */
+  void refuseInCluster() {
+    refuse(
+        unread.values().stream()
+            .filter(each -> !each.fromSystem && each.name.startsWith(ROOT + "." + CLUSTER)),
+        "");
+  }
+
+  /** Fails the start of a swarm of its own, if the application was meant to have other members. */
+  void refuseWhenAlone() {
+    refuse(
+        lostMembers.stream().filter(each -> !each.name.startsWith(ROOT + "." + CLUSTER)),
+        " As it is, each copy of the application would be a swarm of its own, and run all singletons.");
+  }
+
+  private static void refuse(Stream<Unread> properties, String consequence) {
+    List<String> faults = properties.map(Unread::toString).toList();
+    if (!faults.isEmpty()) {
+      throw new IllegalStateException(String.join("\n", faults) + consequence);
+    }
+  }
+
+  /** Logs all of them. They may be the application's own, as for placeholders. */
+  void warn() {
+    unread.values().forEach(each -> LoggerFactory.getLogger(PropertyCheck.class).warn("{}", each));
+  }
+}
