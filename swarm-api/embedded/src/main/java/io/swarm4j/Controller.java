@@ -28,8 +28,9 @@ public interface Controller {
   interface Registration extends AutoCloseable {
 
     /**
-     * By name, the records whose last call failed, or whose present call has run for over 30 s,
-     * each with the reason. Empty unless this process leads.
+     * By name, the records whose last call failed, whose present call has run for over 30 s, or for
+     * which the controller keeps causing its own calls, each with the reason. Empty unless this
+     * process leads.
      */
     SortedMap<String, String> problems();
 

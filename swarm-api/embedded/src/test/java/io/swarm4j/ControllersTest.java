@@ -79,6 +79,67 @@ class ControllersTest {
   }
 
   @Test
+  void aControllerThatWritesItsRecordInEveryCallIsSlowedDownUntilAnotherWriterChangesIt() {
+    Controller.Registration counting =
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              calls.add(name);
+              tx.get(apps, name)
+                  .filter(text -> !text.equals("done"))
+                  .ifPresent(text -> tx.put(apps, name, "" + calls.size()));
+            });
+    apps.put("loop", "0");
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(calls).hasSizeBetween(60, 90);
+    assertThat(counting.problems().get("loop")).contains("its own calls", "callAgainAfter");
+
+    apps.put("loop", "done");
+    sim.pass(SECOND);
+    assertThat(counting.problems()).isEmpty();
+  }
+
+  @Test
+  void aControllerThatReleasesAfterEveryChangeOfItsTasksIsSlowedDownUntilItStops() {
+    AtomicInteger releases = new AtomicInteger();
+    AtomicInteger last = new AtomicInteger(Integer.MAX_VALUE);
+    Controller.Registration restless =
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              int release = Math.min(releases.incrementAndGet(), last.get());
+              tx.apply(ServiceSpec.of(name, "web:" + release)).ownedBy(apps, name);
+            });
+    apps.put("shop", "");
+    sim.pass(Duration.ofMinutes(5));
+
+    assertThat(releases).hasValueBetween(20, 40);
+    assertThat(restless.problems()).containsOnlyKeys("shop");
+
+    last.set(releases.get());
+    sim.pass(Duration.ofMinutes(3));
+    assertThat(restless.problems()).isEmpty();
+  }
+
+  @Test
+  void aControllerThatPacesItselfIsNotSlowedDown() {
+    Controller.Registration paced =
+        swarm.control(
+            apps,
+            (name, tx) -> {
+              long second = tx.now().getEpochSecond();
+              tx.apply(ServiceSpec.of(name, "web:" + second).withReplicas(0));
+              tx.callAgainAfter(SECOND);
+            });
+    apps.put("shop", "");
+    sim.pass(Duration.ofMinutes(1));
+
+    assertThat(swarm.services().get("shop").specVersion()).isGreaterThan(55);
+    assertThat(paced.problems()).isEmpty();
+  }
+
+  @Test
   void aControllerRestsAlsoWhenAdmissionChangesWhatItApplies() {
     Map<String, String> labels = Map.of("checked", "yes");
     Admission labelling =

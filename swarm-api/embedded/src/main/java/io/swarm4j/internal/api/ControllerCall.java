@@ -2,10 +2,16 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Controller;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.api.ControllerFeedback.Effect;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +40,8 @@ final class ControllerCall {
 
   private final CompletableFuture<@Nullable Duration> result = new CompletableFuture<>();
   private volatile boolean begun;
+  private volatile long revision;
+  private volatile Effect effect = Effect.NONE;
   private @Nullable Thread thread;
   private boolean cancelled;
   private int depth;
@@ -123,7 +131,11 @@ final class ControllerCall {
                   if (!fence.getAsBoolean()) {
                     return Optional.of(PAUSE); // until this term is seen to be over
                   }
+                  StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
+                  int start = whole.size();
                   boolean done = draft.applyTo(tx, pins) != null;
+                  effect = effect(whole.journal().subList(start, whole.size()));
+                  revision = effect == Effect.NONE ? 0 : tx.revision();
                   return Optional.ofNullable(done ? draft.again() : Duration.ZERO);
                 })
         .whenComplete(
@@ -134,6 +146,25 @@ final class ControllerCall {
                 result.complete(again.orElse(null));
               }
             });
+  }
+
+  private static Effect effect(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return Effect.NONE;
+    }
+    return changes.stream().allMatch(change -> change.latest() instanceof StoredRecord)
+        ? Effect.RECORDS
+        : Effect.OBJECTS;
+  }
+
+  /** What it has changed, once it has succeeded. */
+  Effect effect() {
+    return effect;
+  }
+
+  /** The revision of its writes, known before they are committed; 0 without any. */
+  long revision() {
+    return revision;
   }
 
   /** Whether it may have taken its snapshot. */

@@ -5,6 +5,8 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.api.ControllerFeedback.Cause;
+import io.swarm4j.internal.api.ControllerFeedback.Effect;
 import io.swarm4j.model.RecordId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
@@ -19,6 +21,7 @@ import io.swarm4j.time.Timer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -103,32 +106,33 @@ final class ControllerTerm {
   }
 
   private void wakeAll(View view) {
-    records.stored(view).forEach(record -> wake(record.name()));
+    records.stored(view).forEach(record -> item(record.name()).wake(Cause.OTHER_CHANGE));
   }
 
   private void changed(Commit commit) {
     for (Change change : commit.changes()) {
       StoreObject object = change.latest();
-      wake(object);
+      boolean ofRecord = object instanceof StoredRecord;
+      changed(object, commit.revision(), ofRecord);
       if (object instanceof Task task) {
         Service service = commit.after().service(task.serviceId());
         object = service == null ? task : service;
       }
       RecordId owner = object.meta().owner();
       if (owner != null) {
-        wake(commit.after().record(owner));
+        changed(commit.after().record(owner), commit.revision(), ofRecord);
       }
     }
   }
 
-  private void wake(@Nullable StoreObject object) {
+  private void changed(@Nullable StoreObject object, long revision, boolean ofRecord) {
     if (object instanceof StoredRecord record && records.has(record)) {
-      wake(record.name());
+      item(record.name()).changed(revision, ofRecord);
     }
   }
 
-  private void wake(String name) {
-    items.computeIfAbsent(name, Item::new).wake();
+  private Item item(String name) {
+    return items.computeIfAbsent(name, Item::new);
   }
 
   /** A record that is being reconciled, or waits for a timer. */
@@ -138,12 +142,31 @@ final class ControllerTerm {
     private @Nullable Timer timer;
     private boolean due;
     private Duration pause = FIRST_PAUSE;
+    private Cause cause = Cause.ITSELF;
+    private long ownRevision;
+    private ControllerFeedback feedback = new ControllerFeedback();
+    private @Nullable Timer calm;
+    private boolean slowedDown;
 
     Item(String name) {
       this.name = name;
     }
 
-    void wake() {
+    /** A record that another writer has changed is news, and ends a loop. */
+    void changed(long revision, boolean ofRecord) {
+      boolean own = revision == ownRevision || (call != null && revision == call.revision());
+      if (ofRecord && !own) {
+        endLoop();
+      }
+      wake(own ? Cause.ITSELF : Cause.OTHER_CHANGE);
+    }
+
+    void wake(Cause why) {
+      cause = why.compareTo(cause) > 0 ? why : cause;
+      if (slowedDown) {
+        due = true;
+        return;
+      }
       if (call != null) {
         due |= call.hasBegun(); // one that has not will see the change
         return;
@@ -155,13 +178,16 @@ final class ControllerTerm {
       call = next;
       calls.add(next);
       due = false;
+      Cause causeOfNext = cause;
+      cause = Cause.ITSELF;
       after(SLOW, () -> reportSlow(next));
       next.start(controller, ControllerTerm.this::mayWrite)
-          .whenComplete((again, failure) -> loop.execute(() -> finish(next, again, failure)));
+          .whenComplete(
+              (again, failure) -> loop.execute(() -> finish(next, causeOfNext, again, failure)));
     }
 
     private void finish(
-        ControllerCall finished, @Nullable Duration again, @Nullable Throwable failure) {
+        ControllerCall finished, Cause why, @Nullable Duration again, @Nullable Throwable failure) {
       calls.remove(finished);
       call = null;
       cancelTimer();
@@ -170,19 +196,70 @@ final class ControllerTerm {
       }
       Duration delay = again;
       if (failure == null) {
-        problems.remove(name);
         pause = FIRST_PAUSE;
+        if (finished.revision() != 0) {
+          ownRevision = finished.revision();
+        }
+        if (isSlowedDown(why, finished.effect())) {
+          after(feedback.pause(), () -> proceed(again));
+          return;
+        } else if (feedback.pause().isZero()) {
+          problems.remove(name);
+        }
       } else {
         delay = pause;
         Duration doubled = pause.multipliedBy(2);
         pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
         reportFailure(Waiting.cause(failure));
       }
+      proceed(delay);
+    }
+
+    private void proceed(@Nullable Duration delay) {
+      slowedDown = false;
+      cancelTimer();
       if (due) {
-        wake();
+        wake(Cause.ITSELF);
       } else if (delay != null) {
-        after(delay, this::wake);
+        after(delay, () -> wake(delay.isZero() ? Cause.ITSELF : Cause.TIMER));
       } else {
+        forgetIfIdle();
+      }
+    }
+
+    private boolean isSlowedDown(Cause why, Effect effect) {
+      if (effect == Effect.NONE) {
+        return false;
+      }
+      boolean loops = feedback.continues(why, effect);
+      if (loops
+          || calm == null) { // also keeps this item until its writes have come back as changes
+        Objects.requireNonNullElse(calm, Timer.NONE).cancel();
+        calm =
+            loop.schedule(
+                feedback.pause().plus(ControllerFeedback.CALM),
+                () -> {
+                  endLoop();
+                  forgetIfIdle();
+                });
+      }
+      slowedDown = loops && !feedback.pause().isZero();
+      if (slowedDown && !feedback.problem().equals(problems.put(name, feedback.problem()))) {
+        LOG.warn("kind={} record={}: {}", records.kind(), name, feedback.problem());
+      }
+      return slowedDown;
+    }
+
+    private void endLoop() {
+      Objects.requireNonNullElse(calm, Timer.NONE).cancel();
+      calm = null;
+      problems.remove(name, feedback.problem());
+      feedback = new ControllerFeedback();
+      slowedDown = false;
+    }
+
+    private void forgetIfIdle() {
+      if (call == null && timer == null && calm == null) {
         items.remove(name);
       }
     }
@@ -219,6 +296,7 @@ final class ControllerTerm {
     private void cancelTimer() {
       if (timer != null) {
         timer.cancel();
+        timer = null;
       }
     }
   }
