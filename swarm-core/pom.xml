@@ -25,6 +25,7 @@
       io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.NodeDescription:11
       io.swarm4j.model.Service:13
+      io.swarm4j.model.Service:15
       io.swarm4j.model.UpdatePolicy:8
     </former.factories>
   </properties>

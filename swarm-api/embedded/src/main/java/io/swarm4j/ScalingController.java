@@ -92,7 +92,10 @@ final class ScalingController implements Controller {
       String limited = admitted < decision.replicas() ? "; more are not admitted" : "";
       swarm.as(
           "autoscaler: " + decision.reason() + limited,
-          () -> tx.apply(service.spec().withReplicas(admitted)));
+          () -> {
+            tx.autoscale(service.name(), admitted);
+            return admitted;
+          });
     }
   }
 

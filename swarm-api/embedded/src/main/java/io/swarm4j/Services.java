@@ -42,7 +42,10 @@ public interface Services {
    * So every instance of a program can call this at every start, through any manager.
    *
    * <p>A spec whose {@code forceUpdate} is 0 keeps the service's counter, so that it does not
-   * replace the tasks again after a forced update.
+   * replace the tasks again after a forced update. Nor does the same spec undo what an {@link
+   * Autoscaler} has done, or restart a release that was aborted or rolled back before it had
+   * completed. To try that again, pass the spec to {@link #update(String, UnaryOperator)}, or raise
+   * its {@code forceUpdate}.
    */
   default Service apply(ServiceSpec spec) {
     throw new UnsupportedOperationException("apply");

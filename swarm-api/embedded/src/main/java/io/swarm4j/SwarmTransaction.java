@@ -48,8 +48,20 @@ public interface SwarmTransaction {
   /** The service of a name; empty if there is none. */
   Optional<Service> service(String name);
 
-  /** Creates or updates a service, as {@link Services#apply(ServiceSpec)} does. */
+  /**
+   * Creates or updates a service, as {@link Services#apply(ServiceSpec)} does. In {@link
+   * Swarm#transact}, where each request id is a request of its own, it also tries a release again
+   * that was aborted or rolled back; in a controller it does not.
+   */
   Written apply(ServiceSpec spec);
+
+  /**
+   * Sets the replicas of a service on behalf of an autoscaler. Applying a spec with the replicas
+   * that the service had before keeps this number, until anything else changes it.
+   */
+  default void autoscale(String service, int replicas) {
+    throw new UnsupportedOperationException("autoscale");
+  }
 
   /** Creates a network. One of that name must have the same spec, because networks never change. */
   Written apply(NetworkSpec spec);

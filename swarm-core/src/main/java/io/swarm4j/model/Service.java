@@ -31,6 +31,11 @@ import org.jspecify.annotations.Nullable;
  * @param hold what the release in {@code spec} waits for before it replaces tasks; null unless it
  *     is held
  * @param canarySlots numbers of the extra slots in which a held release runs
+ * @param abandonedVersion version of the spec whose release was aborted or rolled back, and that
+ *     {@code apply} therefore does not start again; 0 if there is none, or another release has
+ *     followed
+ * @param declaredReplicas the replicas that were asked for before an autoscaler set the present
+ *     number; null if none has
  */
 @RecordBuilder
 public record Service(
@@ -48,7 +53,9 @@ public record Service(
     long envKnownFrom,
     boolean repeated,
     @SinceLevel(3) @Nullable Hold hold,
-    @SinceLevel(3) List<Integer> canarySlots)
+    @SinceLevel(3) List<Integer> canarySlots,
+    @SinceLevel(4) long abandonedVersion,
+    @SinceLevel(4) @Nullable Integer declaredReplicas)
     implements StoreObject, ServiceBuilder.With {
 
   /** How many roll-outs are remembered. */
@@ -116,6 +123,43 @@ public record Service(
         List.of());
   }
 
+  /** A service as version 0.3.0 stored it. */
+  public Service(
+      ServiceId id,
+      Meta meta,
+      ServiceSpec spec,
+      long specVersion,
+      List<SpecRevision> history,
+      long previousVersion,
+      Endpoint endpoint,
+      @Nullable UpdateStatus updateStatus,
+      @Nullable JobStatus job,
+      @Nullable Instant removed,
+      List<RolloutRecord> rollouts,
+      long envKnownFrom,
+      boolean repeated,
+      @Nullable Hold hold,
+      List<Integer> canarySlots) {
+    this(
+        id,
+        meta,
+        spec,
+        specVersion,
+        history,
+        previousVersion,
+        endpoint,
+        updateStatus,
+        job,
+        removed,
+        rollouts,
+        envKnownFrom,
+        repeated,
+        hold,
+        canarySlots,
+        0,
+        null);
+  }
+
   public Service {
     canarySlots = Copies.list(canarySlots);
     meta = Copies.or(meta, Meta.NEW);
@@ -141,7 +185,9 @@ public record Service(
         envKnownFrom,
         repeated,
         hold,
-        canarySlots);
+        canarySlots,
+        abandonedVersion,
+        declaredReplicas);
   }
 
   /** This service as if its present spec had not been rolled out yet. */
@@ -161,7 +207,9 @@ public record Service(
         envKnownFrom,
         repeated,
         hold,
-        canarySlots);
+        canarySlots,
+        abandonedVersion,
+        declaredReplicas);
   }
 
   /** This service with its release no longer held. */
@@ -181,7 +229,9 @@ public record Service(
         envKnownFrom,
         repeated,
         null,
-        canarySlots);
+        canarySlots,
+        abandonedVersion,
+        declaredReplicas);
   }
 
   /** A service that was just asked for. */

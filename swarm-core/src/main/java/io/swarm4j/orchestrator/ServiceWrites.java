@@ -91,7 +91,7 @@ public final class ServiceWrites {
 
   /** The service under a new release, which is held unless it is the stable one. */
   private static Service release(Transaction tx, Service service, ServiceSpec spec) {
-    Service revised = revise(tx, service, spec).withoutUpdateStatus();
+    Service revised = revise(tx, service, spec).withoutUpdateStatus().withAbandonedVersion(0);
     UpdatePolicy policy = spec.effectiveUpdate();
     if (!policy.holdsReleases()) {
       return revised;
@@ -268,13 +268,14 @@ public final class ServiceWrites {
     if (Holds.wasNeverRolledOut(service, kept(service, version))) {
       return update(tx, service, kept(service, version));
     }
+    ServiceSpec earlier =
+        version == service.previousVersion() && isRollingOut(service)
+            ? lastGood(service)
+            : kept(service, version);
+    // The controller of a service with an owner would undo any rollback at once.
+    boolean abandons = wayBack(service) != null || service.meta().owner() != null;
     return tx.put(
-        revise(
-                tx,
-                service,
-                version == service.previousVersion() && isRollingOut(service)
-                    ? lastGood(service)
-                    : kept(service, version))
+        leave(tx, service, earlier, abandons)
             .withPreviousVersion(hold == null ? service.specVersion() : hold.stableVersion())
             .withUpdateStatus(
                 new UpdateStatus(
@@ -306,9 +307,22 @@ public final class ServiceWrites {
   static Service rollbackFailed(Transaction tx, Service service, String why) {
     Service failed = RolloutLog.ended(service, tx.now(), Outcome.FAILED, why);
     return tx.put(
-        revise(tx, failed, lastGood(service))
+        leave(tx, failed, lastGood(service), true)
             .withPreviousVersion(0)
             .withUpdateStatus(new UpdateStatus(State.ROLLBACK_STARTED, tx.now(), null, why)));
+  }
+
+  /** The service under an earlier spec, with a note of the release that it gives up. */
+  private static Service leave(
+      Transaction tx, Service service, ServiceSpec earlier, boolean abandons) {
+    Service back = revise(tx, service, earlier);
+    if (OutdatedTasks.isOfSameRelease(service.spec(), earlier)) {
+      return back;
+    }
+    return abandons && tx.cluster().featureLevel() >= 4
+        ? back.withAbandonedVersion(service.specVersion())
+            .withDeclaredReplicas(service.declaredReplicas())
+        : back.withAbandonedVersion(0);
   }
 
   /**
@@ -367,10 +381,12 @@ public final class ServiceWrites {
         inUse.add(task.specVersion());
       }
       inUse.add(service.previousVersion());
+      inUse.add(service.abandonedVersion());
       inUse.add(firstAfter(service, service.previousVersion()).version());
       inUse.addAll(lastOfReleases(service, spec, keep));
     }
-    return service.withNewSpec(spec, keep, inUse);
+    Service changed = service.withNewSpec(spec, keep, inUse);
+    return spec.mode().equals(service.spec().mode()) ? changed : changed.withDeclaredReplicas(null);
   }
 
   /** The last versions of the newest releases before {@code next}: scaling pushes none out. */

@@ -95,23 +95,34 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
     return ImagePins.ask(
         registry,
         List.of(spec),
-        pins -> host.submit(context, tx -> applied(tx, spec, pins, host.ids()::service)));
+        pins -> host.submit(context, tx -> applied(tx, spec, pins, host.ids()::service, false)));
   }
 
-  Service applied(Transaction tx, ServiceSpec spec, ImagePins pins, Supplier<ServiceId> id) {
+  Service applied(
+      Transaction tx, ServiceSpec spec, ImagePins pins, Supplier<ServiceId> id, boolean retries) {
     Service present = tx.serviceNamed(spec.name());
     if (present == null) {
       ReferenceWarnings.log(tx, spec);
       return created(tx, pins.pin(spec, null), id.get());
     }
-    ServiceSpec wanted = pins.pin(spec, present.spec());
-    if (wanted.task().forceUpdate() == 0) {
-      wanted = wanted.withTask(wanted.task().withForceUpdate(present.spec().task().forceUpdate()));
-    }
-    if (!wanted.equals(present.spec())) {
-      wanted = host.admission(tx).changedService(present, wanted);
-    }
+    ServiceSpec wanted = AppliedSpec.of(present, spec, pins, host.admission(tx), retries).spec();
     return wanted.equals(present.spec()) ? present : ServiceWrites.update(tx, present, wanted);
+  }
+
+  /** See {@link io.swarm4j.SwarmTransaction#autoscale}. */
+  void autoscale(Transaction tx, Service present, int replicas) {
+    ServiceSpec wanted = scaled(present.spec(), replicas);
+    if (wanted.equals(present.spec())) {
+      return;
+    }
+    Integer declared =
+        Objects.requireNonNullElse(
+            present.declaredReplicas(),
+            ((ServiceMode.Replicated) present.spec().mode()).replicas());
+    Service scaled = changed(tx, present, wanted);
+    if (tx.cluster().featureLevel() >= 4) {
+      tx.put(scaled.withDeclaredReplicas(declared));
+    }
   }
 
   private Service created(Transaction tx, ServiceSpec spec, ServiceId id) {
@@ -232,19 +243,19 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   @Override
   public CompletionStage<Service> scaleAsync(String service, int replicas) {
-    return updateAsync(
-        service,
-        spec -> {
-          Check.of("ServiceSpec")
-              .that(
-                  spec.mode() instanceof ServiceMode.Replicated,
-                  Fault.Code.UNSUPPORTED,
-                  "mode",
-                  spec.mode(),
-                  "Replicated: scale can only be used with replicated mode")
-              .orThrow();
-          return spec.withReplicas(replicas);
-        });
+    return updateAsync(service, spec -> scaled(spec, replicas));
+  }
+
+  private static ServiceSpec scaled(ServiceSpec spec, int replicas) {
+    Check.of("ServiceSpec")
+        .that(
+            spec.mode() instanceof ServiceMode.Replicated,
+            Fault.Code.UNSUPPORTED,
+            "mode",
+            spec.mode(),
+            "Replicated: scale can only be used with replicated mode")
+        .orThrow();
+    return spec.withReplicas(replicas);
   }
 
   @Override

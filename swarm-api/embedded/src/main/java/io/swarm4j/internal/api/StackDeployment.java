@@ -210,29 +210,32 @@ final class StackDeployment {
 
   private void service(ServiceSpec wanted) {
     Service present = tx.serviceNamed(wanted.name());
-    ServiceSpec spec =
-        pins.pin(withUsableAddresses(wanted), present == null ? null : present.spec());
-    if (present != null) {
-      spec = spec.withLeftOut(present.spec().leftOut()); // a file says nothing of that
-      if (spec.task().forceUpdate() == 0) { // or each rotation would be followed by a release
-        spec = spec.withTask(spec.task().withForceUpdate(present.spec().task().forceUpdate()));
-      }
-    }
+    ServiceSpec asked = withUsableAddresses(wanted);
     if (present == null) {
-      spec = admission.newService(spec);
-    } else if (!present.spec().equals(spec)) {
-      spec = admission.changedService(present, spec);
+      ServiceWrites.create(tx, ids.service(), admission.newService(pins.pin(asked, null)));
+      created.add("service " + wanted.name());
+      return;
     }
-    if (present == null) {
-      ServiceWrites.create(tx, ids.service(), spec);
-      created.add("service " + spec.name());
-    } else if (present.spec().equals(spec)) {
+    asked = asked.withLeftOut(present.spec().leftOut()); // a file says nothing of that
+    AppliedSpec applied = AppliedSpec.of(present, asked, pins, admission, false);
+    ServiceSpec spec = applied.spec();
+    if (applied.isAbandoned()) {
+      warnings.add(
+          spec.name()
+              + ": this release was aborted or rolled back, and is not started again; change it, or"
+              + " call services().rollbackTo(\""
+              + spec.name()
+              + "\", "
+              + present.abandonedVersion()
+              + ") to try it again");
+    }
+    if (present.spec().equals(spec)) {
       unchanged.add("service " + spec.name());
     } else {
       ServiceWrites.update(tx, present, spec);
       updated.add("service " + spec.name());
     }
-    if (present != null && present.spec().task().equals(spec.task())) {
+    if (present.spec().task().equals(spec.task())) {
       tellOfFormerVersions(spec);
     }
   }

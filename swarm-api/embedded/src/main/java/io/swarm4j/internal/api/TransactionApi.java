@@ -121,20 +121,25 @@ record TransactionApi(Host host, Draft draft, String scope, boolean ofController
   public Written apply(ServiceSpec spec) {
     Premise.Key key = key(Premise.Type.SERVICE, spec.name());
     // A controller applies the same spec again and again, which must not follow a tag that moves.
-    if (!ofController || !hasImage(key.find(draft.snapshot()), spec)) {
+    if (!ofController
+        || !(key.find(draft.snapshot()) instanceof Service present
+            && AppliedSpec.knowsImage(present, spec))) {
       draft.resolve(spec);
     }
     return write(
         key,
         ServiceSpec.class,
         spec,
-        (tx, ids, pins) -> services().applied(tx, spec, pins, ids::service));
+        (tx, ids, pins) -> services().applied(tx, spec, pins, ids::service, !ofController));
   }
 
-  private static boolean hasImage(@Nullable StoreObject present, ServiceSpec spec) {
-    return present instanceof Service service
-        && (service.spec().task().container().image() + "@")
-            .startsWith(spec.task().container().image() + "@");
+  @Override
+  public void autoscale(String service, int replicas) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "autoscale " + replicas,
+        (tx, ids, pins) -> services().autoscale(tx, named(tx, service), replicas));
   }
 
   private ServicesApi services() {
