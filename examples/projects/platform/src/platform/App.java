@@ -4,7 +4,8 @@ import java.time.Instant;
 
 /** An app, with its count of {@code connections} when it was last {@code checked} for use. */
 record App(
-    String tenant, String name, int replicas, boolean asleep, Instant checked, long connections) {
+    String tenant, String name, Platform.Release release, boolean asleep, Instant checked,
+    long connections) {
 
   static String host(String tenant, String name) {
     return name + "." + tenant + ".localhost";
@@ -15,6 +16,6 @@ record App(
   }
 
   App checked(Instant now, long count, boolean idle) {
-    return new App(tenant, name, replicas, idle, now, count);
+    return new App(tenant, name, release, idle, now, count);
   }
 }

@@ -56,15 +56,20 @@ final class Platform {
   /** Stores a release whole, and once for each request id. The swarm carries it out. */
   void deploy(String requestId, String tenant, String name, Release release) {
     String host = App.host(tenant, name);
-    ServiceSpec migration = migration(name + "-migrate", release);
-    ServiceSpec web = web(name, release, migration.name());
     swarm.transact(tenant + "/" + requestId, host + " " + release, tx -> {
-      tx.put(apps, host, new App(tenant, name, release.replicas(), false, tx.now(), -1))
-          .ownedBy(tenants, tenant);
-      SwarmTransaction scope = tx.in(tenant);
-      scope.apply(migration).ownedBy(apps, host);
-      scope.apply(web).ownedBy(apps, host);
+      App app = new App(tenant, name, release, false, tx.now(), -1);
+      tx.put(apps, host, app).ownedBy(tenants, tenant);
+      apply(app, tx); // here too, so that a refusal reaches the tenant
     });
+  }
+
+  /** The services of an app, made from its record alone. */
+  void apply(App app, SwarmTransaction tx) {
+    String host = App.host(app.tenant(), app.name());
+    ServiceSpec migration = migration(app.name() + "-migrate", app.release());
+    ServiceSpec web = web(app.name(), app.release(), migration.name());
+    tx.in(app.tenant()).apply(migration).ownedBy(apps, host);
+    tx.in(app.tenant()).apply(app.asleep() ? web.withReplicas(0) : web).ownedBy(apps, host);
   }
 
   /** It is never restarted, so it runs at most once for a release. */

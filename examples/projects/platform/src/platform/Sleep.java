@@ -15,8 +15,8 @@ record Sleep(Platform platform, Duration idle) implements Controller {
     if (app == null) {
       return; // its services have gone with it
     }
-    Service service = tx.in(app.tenant()).service(app.name()).orElseThrow();
     if (!app.asleep() && !tx.now().isBefore(app.checked().plus(idle))) {
+      Service service = tx.in(app.tenant()).service(app.name()).orElseThrow();
       UsageReport usage = platform.servicesOf(app.tenant()).usage(app.name());
       long count = usage.total().connections();
       boolean unused = count == app.connections() && usage.total().openConnections() == 0;
@@ -24,7 +24,7 @@ record Sleep(Platform platform, Duration idle) implements Controller {
       app = app.checked(tx.now(), count, unused && settled);
       tx.put(platform.apps, host, app);
     }
-    tx.in(app.tenant()).apply(service.spec().withReplicas(app.asleep() ? 0 : app.replicas()));
+    platform.apply(app, tx);
     if (!app.asleep()) {
       tx.callAgainAfter(Duration.between(tx.now(), app.checked().plus(idle)));
     }

@@ -99,6 +99,16 @@ class ControllersTest {
 
     assertThat(platform.status("acme", "shop").stage()).isEqualTo("DONE");
     assertThat(running(platform)).containsExactly("shop:1", "shop:1");
+
+    sim.pass(IDLE.multipliedBy(3));
+    assertThat(running(platform)).isEmpty();
+    platform.wake(HOST);
+    sim.pass(ofSeconds(30));
+    assertThat(running(platform)).containsExactly("shop:1", "shop:1");
+    assertThat(platform.servicesOf("acme").tasks("shop-migrate")).hasSize(2); // one for each release
+
+    platform.deploy("third", "acme", "shop", bad); // a new request tries again
+    assertThat(platform.status("acme", "shop").stage()).isEqualTo("JOBS");
   }
 
   @SwarmTest(managers = 1, workers = 2, setup = Images.class)
