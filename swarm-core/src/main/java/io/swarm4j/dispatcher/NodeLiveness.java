@@ -54,6 +54,7 @@ final class NodeLiveness {
   private final Deque<NodeId> unmarked = new ArrayDeque<>();
   private final ReconnectGrace reconnectGrace;
   private final SilenceTimers silence;
+  private final Downtimes downtimes;
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
 
@@ -63,6 +64,8 @@ final class NodeLiveness {
     this.sessions = sessions;
     this.reconnectGrace = new ReconnectGrace(loop);
     this.silence = new SilenceTimers(loop, this::leaseExpired);
+    this.downtimes = new Downtimes(loop);
+    store.onCommit(downtimes::committed);
   }
 
   /** Tells a node that its session is open, and awaits its heartbeats. */
@@ -271,7 +274,7 @@ final class NodeLiveness {
 
   /**
    * Tasks of a node that stays down are orphaned after a day, so that they do not hold their slot's
-   * history for ever. Each leader counts anew, because it cannot trust the clock of the former.
+   * history for ever.
    */
   private void giveUpLater(Node node) {
     Control present = control;
@@ -279,7 +282,7 @@ final class NodeLiveness {
       return;
     }
     present.after(
-        store.view().cluster().spec().orphanAfter(),
+        store.view().cluster().spec().orphanAfter().minus(downtimes.of(node)),
         tx -> {
           Node then = tx.node(node.id());
           if (then != null
