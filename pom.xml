@@ -37,6 +37,7 @@
     <module>swarm-api/junit</module>
     <module>swarm-api/process</module>
     <module>swarm-api/programs</module>
+    <module>swarm-api/images</module>
     <module>swarm-api/docker</module>
     <module>swarm-api/node</module>
     <module>swarm-api/engine</module>
@@ -182,6 +183,11 @@
       <dependency>
         <groupId>io.swarm4j</groupId>
         <artifactId>swarm-programs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-images</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -20,5 +20,6 @@
     <module>cluster</module>
     <module>services</module>
     <module>platform</module>
+    <module>payments</module>
   </modules>
 </project>

@@ -76,6 +76,11 @@
       </dependency>
       <dependency>
         <groupId>io.swarm4j</groupId>
+        <artifactId>swarm-images</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.swarm4j</groupId>
         <artifactId>swarm-docker</artifactId>
         <version>${project.version}</version>
       </dependency>

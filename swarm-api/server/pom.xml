@@ -42,6 +42,11 @@
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-images</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
       <artifactId>swarm-micrometer</artifactId>
     </dependency>
     <dependency>

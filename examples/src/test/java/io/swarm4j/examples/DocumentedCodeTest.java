@@ -60,6 +60,7 @@ class DocumentedCodeTest {
           Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
           Map.entry("docs/scopes.md", TESTS + "ScopesPageTest.java"),
           Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),
+          Map.entry("docs/stand-ins.md", TESTS + "Memcached.java"),
           Map.entry("docs/testing.md", "examples/projects/services"));
 
   /** All pages that show code. */

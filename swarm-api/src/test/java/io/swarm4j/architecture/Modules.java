@@ -39,6 +39,7 @@ final class Modules {
                       "docker",
                       "process",
                       "programs",
+                      "images",
                       "dashboard",
                       "jackson",
                       "junit",

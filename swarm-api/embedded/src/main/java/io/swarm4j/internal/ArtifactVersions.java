@@ -28,6 +28,7 @@ public final class ArtifactVersions {
           "swarm-docker",
           "swarm-process",
           "swarm-programs",
+          "swarm-images",
           "swarm-engine",
           "swarm-jackson",
           "swarm-micrometer",

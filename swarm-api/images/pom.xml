@@ -1,0 +1,56 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.swarm4j</groupId>
+    <artifactId>swarm4j-parent</artifactId>
+    <version>0.4.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>swarm-images</artifactId>
+
+  <name>Swarm4J Images</name>
+  <description>PostgreSQL, Redis, Valkey and Kafka of this machine in place of their official images.</description>
+
+  <properties>
+    <module.name>io.swarm4j.images</module.name>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-programs</artifactId>
+      <exclusions>
+        <!-- It is inside that jar, which a build of all modules does not know. -->
+        <exclusion>
+          <groupId>net.bytebuddy</groupId>
+          <artifactId>byte-buddy</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>io.swarm4j</groupId>
+      <artifactId>swarm-core</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.moditect</groupId>
+        <artifactId>moditect-maven-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>

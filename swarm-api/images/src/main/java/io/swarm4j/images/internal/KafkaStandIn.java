@@ -1,0 +1,125 @@
+package io.swarm4j.images.internal;
+
+import io.swarm4j.Program;
+import io.swarm4j.StandIn;
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka from the class path or from {@code KAFKA_HOME} in place of its images. */
+public final class KafkaStandIn implements StandIn {
+  private static final int PORT = 9092;
+
+  private static final Set<String> IMAGES =
+      Set.of("apache/kafka", "apache/kafka-native", "confluentinc/cp-kafka");
+
+  /** The main classes in {@code org.apache.kafka.tools}, by the names of their scripts. */
+  private static final Map<String, String> TOOLS =
+      Map.of(
+          "kafka-topics", "TopicCommand",
+          "kafka-broker-api-versions", "BrokerApiVersionsCommand",
+          "kafka-cluster", "ClusterTool",
+          "kafka-metadata-quorum", "MetadataQuorumCommand",
+          "kafka-console-producer", "ConsoleProducer",
+          "kafka-console-consumer", "consumer.ConsoleConsumer",
+          "kafka-consumer-groups", "consumer.group.ConsumerGroupCommand");
+
+  /** For a quick start, and lines from INFO on with each usual logging library. */
+  private static final List<String> JVM_OPTIONS =
+      List.of(
+          "-Xmx512m",
+          "-XX:+UseSerialGC",
+          "-XX:TieredStopAtLevel=1",
+          "-Dlogback.configurationFile=io/swarm4j/images/internal/logback.xml");
+
+  @Override
+  public Optional<Program> programFor(String repository, String tag) {
+    return IMAGES.contains(repository)
+        ? Optional.of(program(repository, tag, System.getenv("KAFKA_HOME")))
+        : Optional.empty();
+  }
+
+  static Program program(String repository, String tag, @Nullable String home) {
+    Program java = Program.main(KafkaEntrypoint.class);
+    String version = version(KafkaEntrypoint.class.getClassLoader());
+    if (version == null && home != null && Files.isDirectory(Path.of(home, "libs"))) {
+      version = version(Path.of(home, "libs"));
+      java = java.withClassPath(ownJar(), Path.of(home, "libs", "*"));
+    }
+    if (version == null) {
+      throw new UnavailableException(
+          "Kafka is not on the class path: add the dependency org.apache.kafka:kafka_2.13, or set"
+              + " KAFKA_HOME to an unpacked release"
+              + (home == null ? "" : ", which " + home + " is not"));
+    }
+    String sentence = Installation.announce("Kafka", version, repository, tag);
+    Program image =
+        run(java, "INFO", "-D" + KafkaEntrypoint.BANNER + "=" + sentence).withPorts(PORT);
+    for (Map.Entry<String, String> tool : TOOLS.entrySet()) {
+      String main = "org.apache.kafka.tools." + tool.getValue();
+      Program command = run(java, "WARN", "-D" + KafkaEntrypoint.TOOL + "=" + main);
+      image =
+          image
+              .withCommand("/opt/kafka/bin/" + tool.getKey() + ".sh", command)
+              .withCommand("/usr/bin/" + tool.getKey(), command);
+    }
+    return image;
+  }
+
+  private static Program run(Program java, String level, String option) {
+    List<String> options = new ArrayList<>(JVM_OPTIONS);
+    options.addAll(List.of("-Dlog4j2.level=" + level, option));
+    return java.withJvmOptions(options.toArray(String[]::new));
+  }
+
+  /** Null if the broker is not there. */
+  private static @Nullable String version(ClassLoader loader) {
+    try (InputStream file = loader.getResourceAsStream("kafka/kafka-version.properties")) {
+      if (file == null || loader.getResource("kafka/Kafka.class") == null) {
+        return null;
+      }
+      Properties properties = new Properties();
+      properties.load(file);
+      return properties.getProperty("version");
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
+  }
+
+  private static @Nullable String version(Path libraries) {
+    try (Stream<Path> jars = Files.list(libraries)) {
+      List<URL> urls = new ArrayList<>();
+      for (Path jar : jars.toList()) {
+        urls.add(jar.toUri().toURL());
+      }
+      try (URLClassLoader loader = new URLClassLoader(urls.toArray(URL[]::new), null)) {
+        return version(loader);
+      }
+    } catch (IOException failure) {
+      throw new UnavailableException(libraries + " cannot be read: " + failure, failure);
+    }
+  }
+
+  private static Path ownJar() {
+    URL jar = KafkaEntrypoint.class.getProtectionDomain().getCodeSource().getLocation();
+    try {
+      return Path.of(jar.toURI());
+    } catch (URISyntaxException unescaped) {
+      return Path.of(jar.getPath());
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package io.swarm4j.images.internal;
+
+import io.swarm4j.Program;
+import io.swarm4j.StandIn;
+import io.swarm4j.model.UnavailableException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** An installed Redis or Valkey in place of the images {@code redis} and {@code valkey/valkey}. */
+public final class RedisStandIn implements StandIn {
+  private static final int PORT = 6379;
+
+  @Override
+  public Optional<Program> programFor(String repository, String tag) {
+    return repository.equals("redis") || repository.equals("valkey/valkey")
+        ? Optional.of(program(repository, tag, Installation.searchPath()))
+        : Optional.empty();
+  }
+
+  static Program program(String repository, String tag, List<Path> folders) {
+    List<String> products =
+        repository.equals("redis") ? List.of("redis", "valkey") : List.of("valkey", "redis");
+    for (String product : products) {
+      Optional<Path> found = Installation.find(product + "-server", folders);
+      if (found.isEmpty()) {
+        continue;
+      }
+      Path binary = found.get();
+      String sentence =
+          Installation.announce(
+              product + "-server", Installation.versionOf(binary), repository, tag);
+      Program server = Installation.script("redis.sh", binary, sentence).withPorts(PORT);
+      Program client =
+          Installation.script("redis-client.sh", binary.resolveSibling(product + "-cli"), "");
+      Program image = server;
+      for (String name : products) {
+        image = image.withCommand(name + "-server", server).withCommand(name + "-cli", client);
+      }
+      return image;
+    }
+    throw new UnavailableException(
+        "neither Redis nor Valkey is installed: run `apt install redis-server` or `brew install"
+            + " valkey`, or put the folder of redis-server or valkey-server on the PATH");
+  }
+}

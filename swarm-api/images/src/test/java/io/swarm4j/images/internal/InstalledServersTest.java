@@ -1,0 +1,183 @@
+package io.swarm4j.images.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import io.swarm4j.ExecResult;
+import io.swarm4j.Logs;
+import io.swarm4j.StandIn;
+import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.ComposeOptions.Meaning;
+import io.swarm4j.compose.Stack;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.stream.LogEntry;
+import io.swarm4j.stream.LogQuery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files as they are written for the official images, with the servers of this machine. */
+@Tag("integration")
+class InstalledServersTest {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  @TempDir Path folder;
+  private Swarm swarm;
+
+  @BeforeAll
+  static void needsTheServers() {
+    assumeTrue(has(new PostgresStandIn(), "postgres"), "PostgreSQL is not installed");
+    assumeTrue(has(new RedisStandIn(), "redis"), "neither Redis nor Valkey is installed");
+  }
+
+  private static boolean has(StandIn standIn, String repository) {
+    try {
+      return standIn.programFor(repository, "latest").isPresent();
+    } catch (UnavailableException missing) {
+      return false;
+    }
+  }
+
+  @AfterEach
+  void close() {
+    if (swarm != null) {
+      swarm.close();
+    }
+  }
+
+  @Test
+  void postgresRunsItsScriptsOnceAndKeepsItsDataThroughAKill() throws IOException {
+    write("init/1.sql", "CREATE TABLE goods (name text); INSERT INTO goods VALUES ('tea');");
+    write("init/2.sh", "psql -U \"$POSTGRES_USER\" shop -c \"INSERT INTO goods VALUES ('salt')\"");
+    write("password", "it's secret\n");
+    up(
+        """
+        services:
+          db:
+            image: postgres:16-alpine
+            command: postgres -c max_connections=23
+            restart: always
+            environment:
+              POSTGRES_USER: clerk
+              POSTGRES_DB: shop
+              POSTGRES_PASSWORD_FILE: /run/secrets/password
+              PGDATA: /var/lib/postgresql/data/pgdata
+            secrets: [password]
+            volumes: [./init:/docker-entrypoint-initdb.d:ro, data:/var/lib/postgresql/data]
+            healthcheck: {test: pg_isready -U $$POSTGRES_USER -d $$POSTGRES_DB}
+        secrets: {password: {file: password}}
+        volumes: {data: {}}
+        """);
+    assertThat(sql("INSERT INTO goods VALUES (current_setting('max_connections'))").errors())
+        .isEmpty();
+    try (Logs logs = swarm.services().logs("shop_db", LogQuery.ALL)) {
+      assertThat(logs.stream().map(LogEntry::text).findFirst().orElseThrow())
+          .matches("PostgreSQL [\\d.]+ stands in for postgres:16-alpine\\s*");
+    }
+
+    Task first = running("db");
+    swarm.tasks().kill("" + first.id()).toCompletableFuture().join();
+    assertThat(swarm.await(view -> view.task(first.id()).state() != TaskState.RUNNING, LIMIT))
+        .isTrue();
+    swarm.stacks().awaitConverged("shop", LIMIT);
+
+    assertThat(sql("SELECT name FROM goods").output()).isEqualTo("tea\nsalt\n23\n");
+    String remote = "psql -w -h $(printenv SWARM_TASK_ADDRESS) -U clerk shop -c ''";
+    assertThat(exec("db", "sh", "-c", "PGPASSWORD=wrong " + remote).errors())
+        .contains("password authentication failed");
+    assertThat(exec("db", "sh", "-c", "PGPASSWORD=\"it's secret\" " + remote).exitCode()).isZero();
+  }
+
+  @Test
+  void anInitScriptWithAnErrorIsNamedWithThatError() throws IOException {
+    write("1.sql", "CREATE TABEL goods ();");
+
+    assertThatThrownBy(
+            () ->
+                up(
+                    """
+                    services:
+                      db:
+                        image: postgres
+                        environment: {POSTGRES_PASSWORD: example}
+                        volumes: [./1.sql:/docker-entrypoint-initdb.d/schema.sql]
+                    """))
+        .hasMessageContainingAll("syntax error", "has failed: correct it");
+  }
+
+  @Test
+  void postgresWithoutAPasswordSaysWhichVariableItNeeds() {
+    assertThatThrownBy(() -> up("services: {db: {image: postgres}}"))
+        .hasMessageContaining("set POSTGRES_PASSWORD");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "image: redis:7, command: redis-server --maxmemory 7000000",
+        "image: redis, command: [--maxmemory, '7000000']",
+        "image: valkey/valkey:8, command: valkey-server /etc/cache.conf"
+      })
+  void redisTakesItsOptionsAndServesOnTheAddressOfEachTask(String keys) throws IOException {
+    write("cache.conf", "bind 0.0.0.0\nmaxmemory 7000000\n");
+    up(
+        """
+        services:
+          cache: &cache {%s, volumes: [./cache.conf:/etc/cache.conf], healthcheck: {test: [CMD, redis-cli, ping]}}
+          other: *cache
+        """
+            .formatted(keys));
+
+    exec("other", "redis-cli", "set", "tea", "1");
+
+    assertThat(exec("cache", "redis-cli", "config", "get", "maxmemory").output())
+        .contains("7000000");
+    assertThat(exec("cache", "redis-cli", "dbsize").output()).isEqualTo("0\n");
+    assertThat(exec("cache", "redis-cli", "-h", "other", "dbsize").output()).isEqualTo("1\n");
+  }
+
+  private void write(String name, String text) throws IOException {
+    Files.createDirectories(folder.resolve(name).getParent());
+    Files.writeString(folder.resolve(name), text);
+  }
+
+  private void up(String text) throws IOException {
+    write("compose.yml", text);
+    Stack stack =
+        ComposeFile.read(
+            folder.resolve("compose.yml"),
+            ComposeOptions.builder("shop").meaning(Meaning.COMPOSE).build());
+    swarm = Swarm.builder().standIns(stack).start();
+    swarm.stacks().deploy(stack);
+    swarm.stacks().awaitConverged("shop", LIMIT);
+  }
+
+  private Task running(String service) {
+    return swarm.services().tasks("shop_" + service).stream()
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private ExecResult sql(String statement) {
+    return exec("db", "psql", "-At", "-U", "clerk", "shop", "-c", statement);
+  }
+
+  private ExecResult exec(String service, String... command) {
+    return swarm.tasks().exec("" + running(service).id(), List.of(command), LIMIT);
+  }
+}
