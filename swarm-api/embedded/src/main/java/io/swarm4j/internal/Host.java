@@ -62,6 +62,9 @@ public final class Host implements AutoCloseable {
   /** The hosts of named scopes that were asked for; in the whole host only. */
   private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 
+  /** The number of those at which the hosts of removed scopes are dropped next. */
+  private volatile int sweepAt;
+
   /** Runs its own watchers and timers on {@code watchLoop}, which it does not close. */
   public Host(
       EngineOptions options,
@@ -117,8 +120,11 @@ public final class Host implements AutoCloseable {
     if (host != null) {
       return host;
     }
-    View view = whole.known();
-    hosts.keySet().removeIf(id -> view.scope(id) == null);
+    if (hosts.size() >= whole.sweepAt) {
+      View view = whole.known();
+      hosts.keySet().removeIf(id -> view.scope(id) == null);
+      whole.sweepAt = 2 * hosts.size();
+    }
     return hosts.computeIfAbsent(named.id(), id -> new Host(whole, named.name(), id));
   }
 
