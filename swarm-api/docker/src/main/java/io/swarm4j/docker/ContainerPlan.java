@@ -173,6 +173,8 @@ record ContainerPlan(
     }
     if (wanted.swapBytes() != null) {
       config.withMemorySwap(wanted.memoryAndSwapBytes());
+    } else if (context.scope() != null && limits.memoryBytes() > 0) {
+      config.withMemorySwap(limits.memoryBytes()); // no quota counts swap
     }
     if (wanted.memorySwappiness() != null) {
       config.withMemorySwappiness(wanted.memorySwappiness().longValue());

@@ -1,5 +1,7 @@
 package io.swarm4j.docker;
 
+import com.github.dockerjava.api.command.CreateContainerCmd;
+import com.github.dockerjava.api.model.ContainerConfig;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
 import io.swarm4j.model.HealthCheck.Probe;
@@ -16,6 +18,7 @@ final class DockerHealthChecks {
   private static final String NONE = "NONE";
   private static final String COMMAND = "CMD";
   private static final String SHELL = "CMD-SHELL";
+  private static final long MIN_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
 
   private DockerHealthChecks() {}
 
@@ -57,6 +60,32 @@ final class DockerHealthChecks {
         .withRetries(check.retries())
         .withStartPeriod(nanos(check.startPeriod()))
         .withStartInterval(nanos(check.startInterval()));
+  }
+
+  /**
+   * Lengthens the intervals that a container would inherit from its image, if they are too short.
+   */
+  static void keepMinimumInterval(CreateContainerCmd command, @Nullable ContainerConfig image) {
+    var inherited = image == null ? null : image.getHealthcheck();
+    if (inherited == null) {
+      return;
+    }
+    var own =
+        Objects.requireNonNullElseGet(
+            command.getHealthcheck(), com.github.dockerjava.api.model.HealthCheck::new);
+    if (inheritsTooShort(own.getInterval(), inherited.getInterval())) {
+      command.withHealthcheck(own.withInterval(MIN_INTERVAL_NANOS));
+    }
+    if (inheritsTooShort(own.getStartInterval(), inherited.getStartInterval())) {
+      command.withHealthcheck(own.withStartInterval(MIN_INTERVAL_NANOS));
+    }
+  }
+
+  private static boolean inheritsTooShort(@Nullable Long own, @Nullable Long inherited) {
+    return duration(own) == null
+        && inherited != null
+        && inherited != 0
+        && inherited < MIN_INTERVAL_NANOS;
   }
 
   /** The check that an image brings along. */

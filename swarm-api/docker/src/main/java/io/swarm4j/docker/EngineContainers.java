@@ -107,6 +107,10 @@ final class EngineContainers {
     ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts, written);
     String image = task.service().task().container().image();
     CreateContainerCmd command = plan.applyTo(engine.create(image));
+    if (task.scope() != null) {
+      DockerHealthChecks.keepMinimumInterval(
+          command, engine.calls().inspectImageCmd(image).exec().getConfig());
+    }
     // Newer engines take all networks at once, and ignore link-layer addresses that come later.
     int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
     Map<String, ContainerNetwork> places = new LinkedHashMap<>();
