@@ -106,9 +106,18 @@ public final class Callers implements AutoCloseable {
     Tenant tenant = tenants.get().of(grant.identity().scope());
     tenant.requireRoom();
     Runnable answered = tenant.opened();
-    return CompletableFuture.completedFuture(request)
-        .thenCompose(asked -> tenant.endpoint().answer(asked, permission))
-        .whenComplete((response, failure) -> answered.run())
+    return after(tenant.delay(seat.time().nanoTime()))
+        .thenCompose(
+            due ->
+                Actor.as(
+                    grant.identity().name(), () -> tenant.endpoint().answer(request, permission)))
+        .whenComplete(
+            (response, failure) -> {
+              answered.run();
+              if (failure == null && response.status() < 400) {
+                tenant.served(request, seat.time().nanoTime());
+              }
+            })
         .thenApply(
             response ->
                 OpenStreams.observed(
@@ -117,6 +126,16 @@ public final class Callers implements AutoCloseable {
                       streams.add(grant, sink);
                       sink.whenEnded(tenant.opened());
                     }));
+  }
+
+  private CompletableFuture<Boolean> after(Duration delay) {
+    CompletableFuture<Boolean> due = new CompletableFuture<>();
+    if (delay.isZero()) {
+      due.complete(true);
+    } else {
+      loop.schedule(delay, () -> work.execute(() -> due.complete(true)));
+    }
+    return due;
   }
 
   private void every(Duration period, Runnable task) {

@@ -1,6 +1,7 @@
 package io.swarm4j.engine.internal.callers;
 
 import io.swarm4j.Swarm;
+import io.swarm4j.engine.http.Request;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Endpoint;
@@ -105,13 +106,27 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     private final Endpoint endpoint;
     private final ChangeFeed.Listener events;
     private final AtomicInteger open = new AtomicInteger();
+    private final RateLimiter rate;
     private Instant used = Instant.MIN;
 
     private Tenant(Swarm confined, @Nullable ScopeId id) {
       EventHub hub = new EventHub(null);
       this.id = id;
+      this.rate = new RateLimiter(confined.time().nanoTime());
       this.endpoint = new Endpoint(new ScopeSeat(confined), hub);
       this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
+    }
+
+    /** Counts a request, and returns how long it has to wait. The default scope has no limit. */
+    Duration delay(long now) {
+      return id == null ? Duration.ZERO : rate.acquire(now);
+    }
+
+    /** Counts a request that has succeeded. */
+    void served(Request request, long now) {
+      if (!List.of("GET", "HEAD").contains(request.method())) {
+        rate.wrote(now);
+      }
     }
 
     Endpoint endpoint() {

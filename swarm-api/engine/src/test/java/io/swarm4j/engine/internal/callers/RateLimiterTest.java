@@ -1,0 +1,20 @@
+package io.swarm4j.engine.internal.callers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class RateLimiterTest {
+  @Test
+  void requestsBeyondTheBurstAreSpacedUntilTheScopeHasPaused() {
+    RateLimiter limiter = new RateLimiter(0);
+    for (int i = 0; i < 200; i++) {
+      assertThat(limiter.acquire(0)).isZero();
+      limiter.wrote(0);
+    }
+    assertThat(limiter.acquire(0)).hasMillis(2);
+    assertThat(limiter.acquire(0)).hasMillis(4);
+    assertThat(limiter.acquire(Duration.ofSeconds(1).toNanos())).isZero();
+  }
+}
