@@ -23,7 +23,9 @@
       io.swarm4j.model.JobPolicy:6
       io.swarm4j.model.ClusterSpec:18
       io.swarm4j.model.JobPolicy:6
+      io.swarm4j.model.ClusterSpec:19
       io.swarm4j.model.NodeDescription:11
+      io.swarm4j.model.NodeDescription:16
       io.swarm4j.model.Service:13
       io.swarm4j.model.Service:15
       io.swarm4j.model.UpdatePolicy:8

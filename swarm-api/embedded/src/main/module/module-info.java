@@ -3,6 +3,7 @@ module io.swarm4j {
   requires transitive io.swarm4j.core;
   requires transitive io.swarm4j.network;
   requires transitive io.swarm4j.scheduler;
+  requires java.management;
   requires org.slf4j;
   requires org.snakeyaml.engine;
 

@@ -2,6 +2,7 @@ package io.swarm4j;
 
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -65,4 +66,17 @@ public interface Scopes {
 
   /** Asynchronous version of {@link #remove}. */
   CompletionStage<Void> removeAsync(String name);
+
+  /**
+   * The same as {@link #remove}, and all nodes delete the data of its volumes; one that is down
+   * does so when it returns.
+   */
+  default void removeWithData(String name) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /** Replaces the policy of a scope; that of all scopes is part of the swarm's spec. */
+  default Scope setPolicy(String name, ScopePolicy policy) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
 }

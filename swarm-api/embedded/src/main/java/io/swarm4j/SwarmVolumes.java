@@ -41,4 +41,17 @@ public interface SwarmVolumes {
 
   /** Asynchronous version of {@link #release}. */
   CompletionStage<Void> releaseAsync(String volume);
+
+  /**
+   * The same as {@link #release}, and its node deletes the data: within two heartbeats, or when it
+   * returns. A new task with that volume waits for that there.
+   */
+  default void delete(String volume) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
+
+  /** Asynchronous version of {@link #delete}. */
+  default CompletionStage<Void> deleteAsync(String volume) {
+    throw new UnsupportedOperationException("not implemented by " + getClass().getName());
+  }
 }

@@ -11,6 +11,7 @@ import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.SecretSpec;
 import io.swarm4j.model.Service;
@@ -250,6 +251,12 @@ class LaggingFollowerTest {
         "Scopes.create",
         s -> s.scopes().create("acme", SMALL),
         () -> leader.scopes().remove("acme"));
+    row("Scopes.removeWithData", scope, s -> s.scopes().removeWithData("acme"), scope);
+    row(
+        "Scopes.setPolicy",
+        scope,
+        s -> s.scopes().setPolicy("acme", ScopePolicy.NONE.withPorts("80")),
+        () -> leader.scopes().setPolicy("acme", ScopePolicy.NONE));
     row("Scopes.remove", scope, s -> s.scopes().remove("acme"), scope);
     row(
         "Scopes.update",
@@ -294,6 +301,7 @@ class LaggingFollowerTest {
                           "w1",
                           List.of())));
         };
+    row("SwarmVolumes.delete", volume, s -> s.volumes().delete("data"), volume);
     row("SwarmVolumes.release", volume, s -> s.volumes().release("data"), volume);
     row("Swarm.update", s -> limitHistory(s, 7), () -> limitHistory(leader, 3));
     Runnable older = () -> managers.write(tx -> tx.put(tx.cluster().withFeatureLevel(3)));

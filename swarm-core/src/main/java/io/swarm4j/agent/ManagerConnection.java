@@ -54,6 +54,7 @@ final class ManagerConnection {
 
   private final NodeId node;
   private final Runtime runtime;
+  private final VolumeDeleter deleter;
   private final Loop loop;
   private final Backoff backoff;
   private final Managers managers;
@@ -86,6 +87,7 @@ final class ManagerConnection {
       Listener listener) {
     this.node = node;
     this.runtime = runtime;
+    this.deleter = new VolumeDeleter(runtime, loop);
     this.loop = loop;
     this.backoff = new Backoff(chance);
     this.managers = managers;
@@ -257,6 +259,7 @@ final class ManagerConnection {
           NodeTiming.of(heard.failover(), heard.next()), sentAt(heard), heard.unconfirmed());
       unansweredBeats = 0;
       backoff.spreadOver(heard.spread());
+      deleter.handle(heard.deletions());
       if (heard.assignments() > expectedSequence) {
         lost(connection, missing(heard.assignments()));
       } else {
@@ -352,7 +355,8 @@ final class ManagerConnection {
       asked = MonotonicTime.now(loop);
     }
     open.send(
-        new ToManager.Heartbeat(session, stamp(MonotonicTime.now(loop)), closing, loop.now()));
+        new ToManager.Heartbeat(
+            session, stamp(MonotonicTime.now(loop)), closing, loop.now(), deleter.done()));
     planBeat(timing.heartbeatRetry());
     listener.heartbeatSent();
   }

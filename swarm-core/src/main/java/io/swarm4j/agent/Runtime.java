@@ -3,11 +3,14 @@ package io.swarm4j.agent;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What runs tasks on a node: containers, host processes or Java code.
@@ -54,6 +57,17 @@ public interface Runtime extends AutoCloseable {
   /** The named volumes that it keeps; none where another program does, such as an engine. */
   default Volumes volumes() {
     return Volumes.NONE;
+  }
+
+  /**
+   * Deletes a named volume with its data; completes normally if there is none. After a failure it
+   * is called again.
+   *
+   * @param scope null for the default scope
+   * @param name empty for all volumes of a named scope
+   */
+  default CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return scope == null ? volumes().remove(name) : CompletableFuture.completedFuture(false);
   }
 
   /**

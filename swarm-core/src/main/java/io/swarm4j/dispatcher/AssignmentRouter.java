@@ -5,6 +5,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskState;
@@ -15,6 +16,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
+import io.swarm4j.volume.internal.PendingDeletions;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -61,7 +63,7 @@ final class AssignmentRouter {
     View view = store.view();
     List<Assignment> all = new ArrayList<>();
     for (Task task : view.tasksOn(session.node)) {
-      if (!task.state().isBefore(TaskState.ASSIGNED)) {
+      if (!task.state().isBefore(TaskState.ASSIGNED) && !PendingDeletions.blocks(view, task)) {
         boolean held = isStopping(task) && mustHold(task, view.revision());
         all.add(assignment(session, view, held ? task.withDesiredState(TaskState.RUNNING) : task));
       }
@@ -76,6 +78,8 @@ final class AssignmentRouter {
         taskChanged(task, change, commit, touched);
       } else if (change.before() instanceof Node node && change.after() == null) {
         removed.accept(node.id());
+      } else if (change.before() instanceof StoredRecord record && change.after() == null) {
+        releaseAfter(record, commit.after());
       } else if (change.before() == null && change.after() instanceof VersionedPayload news) {
         refresh(commit.after(), change.latest().scope(), news.which(), touched);
       } else if (change.before() instanceof Cluster before
@@ -89,6 +93,16 @@ final class AssignmentRouter {
       }
     }
     touched.forEach(Session::flush);
+  }
+
+  /** Sends the tasks that were held back until their node had deleted a volume's former data. */
+  private void releaseAfter(StoredRecord record, View view) {
+    NodeId node = PendingDeletions.node(record);
+    if (node != null) {
+      view.tasksOn(node).stream()
+          .filter(task -> task.state() == TaskState.ASSIGNED && task.isDesiredAlive())
+          .forEach(task -> resend(task.id()));
+    }
   }
 
   private void taskChanged(Task task, Change change, Commit commit, Set<Session> touched) {
@@ -117,7 +131,7 @@ final class AssignmentRouter {
   private void refresh(View view, String scope, PayloadVersion news, Set<Session> touched) {
     for (Task task : AssignmentSource.refreshedBy(view.in(scope), news)) {
       Session session = sessions.of(task.nodeId());
-      if (session != null) {
+      if (session != null && !PendingDeletions.blocks(view, task)) {
         session.update(assignment(session, view, task));
         touched.add(session);
       }
@@ -140,6 +154,9 @@ final class AssignmentRouter {
     }
     if (after.state().isBefore(TaskState.ASSIGNED) || after.state().isTerminal()) {
       return; // not for the node yet, or over there already
+    }
+    if (PendingDeletions.blocks(commit.after(), after)) {
+      return;
     }
     @Nullable Task known =
         before != null && !before.state().isBefore(TaskState.ASSIGNED) ? before : null;
@@ -194,7 +211,7 @@ final class AssignmentRouter {
     Task task = store.view().task(id);
     if (!withdrawing.contains(id) && task != null && task.nodeId() != null) {
       Session session = sessions.of(task.nodeId());
-      if (session != null) {
+      if (session != null && !PendingDeletions.blocks(store.view(), task)) {
         session.update(assignment(session, store.view(), task));
         session.flush();
       }

@@ -1,5 +1,6 @@
 package io.swarm4j.dispatcher;
 
+import io.swarm4j.agent.internal.VolumeDeletion;
 import io.swarm4j.agent.protocol.ToManager;
 import io.swarm4j.agent.protocol.ToNode;
 import io.swarm4j.model.Cluster;
@@ -7,6 +8,7 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.internal.DockerTiming;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
@@ -17,6 +19,7 @@ import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
+import io.swarm4j.volume.internal.PendingDeletions;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * on the manager's loop only.
  */
 final class NodeLiveness {
+  /** How many orders to delete data a node gets at a time. */
+  private static final int MAX_DELETIONS = 32;
+
   private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   static final String SEEKING = "node is currently trying to find new manager";
@@ -90,7 +96,18 @@ final class NodeLiveness {
             unconfirmed(),
             beat.sent(),
             spread(),
-            loop.now()));
+            loop.now(),
+            PendingDeletions.of(store.view(), session.node).stream()
+                .limit(MAX_DELETIONS)
+                .map(NodeLiveness::order)
+                .toList()));
+    if (!beat.deleted().isEmpty()) {
+      write(
+          tx ->
+              PendingDeletions.of(tx, session.node).stream()
+                  .filter(deletion -> beat.deleted().contains(order(deletion)))
+                  .forEach(deletion -> tx.delete(deletion.id())));
+    }
     if (beat.closing() && !session.closing) {
       session.closing = true;
       write(tx -> markClosing(tx, session));
@@ -391,5 +408,13 @@ final class NodeLiveness {
     registrations.clear();
     disconnectedAt.clear();
     unmarked.clear();
+  }
+
+  private static String order(StoredRecord deletion) {
+    return new VolumeDeletion(
+            PendingDeletions.scope(deletion),
+            PendingDeletions.volume(deletion),
+            deletion.meta().version())
+        .text();
   }
 }

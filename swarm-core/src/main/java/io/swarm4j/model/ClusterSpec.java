@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param failover the time within which the tasks of a node that dies run elsewhere, fenced ones
  *     and those of the leader too; 2 s to 10 min. It takes the place of {@code heartbeatPeriod} and
  *     of the time of each {@link DisconnectPolicy.Fence}. Null for Docker's timing
+ * @param scopePolicy the policy of all named scopes, as far as they have none; null for none
  */
 @RecordBuilder
 public record ClusterSpec(
@@ -58,7 +59,8 @@ public record ClusterSpec(
     Duration historyAge,
     long historyBytes,
     @SinceLevel(2) int dataPathPort,
-    @SinceLevel(3) @Nullable Duration failover)
+    @SinceLevel(3) @Nullable Duration failover,
+    @SinceLevel(4) @Nullable ScopePolicy scopePolicy)
     implements ClusterSpecBuilder.With {
 
   /** The port that is registered for VXLAN. */
@@ -191,6 +193,50 @@ public record ClusterSpec(
         historyAge,
         historyBytes,
         dataPathPort,
+        null);
+  }
+
+  /** Without a policy for scopes. */
+  public ClusterSpec(
+      String name,
+      Map<String, String> labels,
+      int taskHistoryLimit,
+      int specHistoryLimit,
+      Duration heartbeatPeriod,
+      Duration orphanAfter,
+      List<Subnet> addressPools,
+      int subnetPrefix,
+      Duration certificateExpiry,
+      double stormLimit,
+      boolean autoLock,
+      Map<String, Long> raftSettings,
+      int replicaLimit,
+      List<Quota> quotas,
+      boolean rebalance,
+      Duration historyAge,
+      long historyBytes,
+      int dataPathPort,
+      @Nullable Duration failover) {
+    this(
+        name,
+        labels,
+        taskHistoryLimit,
+        specHistoryLimit,
+        heartbeatPeriod,
+        orphanAfter,
+        addressPools,
+        subnetPrefix,
+        certificateExpiry,
+        stormLimit,
+        autoLock,
+        raftSettings,
+        replicaLimit,
+        quotas,
+        rebalance,
+        historyAge,
+        historyBytes,
+        dataPathPort,
+        failover,
         null);
   }
 

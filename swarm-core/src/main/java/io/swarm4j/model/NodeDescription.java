@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     empty if they send to the address in its status, and it takes no probes
  * @param ownRanges the addresses of its host, and the subnets of its engine's bridges; they are
  *     closed to the tasks of named scopes
+ * @param reservedPorts those on which it listens, and that restricted services cannot publish
  */
 @RecordBuilder
 public record NodeDescription(
@@ -50,7 +51,8 @@ public record NodeDescription(
     List<Subnet> hostSubnets,
     List<Payload> declared,
     String dataPathAddress,
-    List<Subnet> ownRanges)
+    List<Subnet> ownRanges,
+    List<Integer> reservedPorts)
     implements NodeDescriptionBuilder.With {
 
   /** Of a node that has not spoken yet. */
@@ -150,7 +152,46 @@ public record NodeDescription(
         List.of());
   }
 
+  /** Of a node that does not tell its ports. */
+  public NodeDescription(
+      String hostname,
+      Platform platform,
+      Resources resources,
+      String engineVersion,
+      Map<String, String> engineLabels,
+      List<Plugin> plugins,
+      @Nullable Trust trust,
+      List<StuckRemoval> stuckRemovals,
+      String trouble,
+      int featureLevel,
+      @Nullable Relay relay,
+      @Nullable Images images,
+      List<Subnet> hostSubnets,
+      List<Payload> declared,
+      String dataPathAddress,
+      List<Subnet> ownRanges) {
+    this(
+        hostname,
+        platform,
+        resources,
+        engineVersion,
+        engineLabels,
+        plugins,
+        trust,
+        stuckRemovals,
+        trouble,
+        featureLevel,
+        relay,
+        images,
+        hostSubnets,
+        declared,
+        dataPathAddress,
+        ownRanges,
+        List.of());
+  }
+
   public NodeDescription {
+    reservedPorts = Copies.list(reservedPorts);
     hostname = Copies.or(hostname, "");
     platform = Copies.or(platform, new Platform("", ""));
     resources = Copies.or(resources, Resources.NONE);

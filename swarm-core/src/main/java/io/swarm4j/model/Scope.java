@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * @param generation revision on which it was created; its history begins there
  * @param removed when it was removed; it keeps its name until everything that it had is gone
  * @param certificates those with which clients of the Engine API act in it
+ * @param policy what its services may ask for; null if it has none of its own
+ * @param featureLevel that of the swarm when it was created, which decides its defaults; 0 below 4
+ * @param deletesData whether its removal deletes the data of its volumes
  */
 @SinceLevel(3)
 public record Scope(
@@ -25,7 +28,10 @@ public record Scope(
     ScopeQuota quota,
     long generation,
     @Nullable Instant removed,
-    List<ClientCertificate> certificates)
+    List<ClientCertificate> certificates,
+    @SinceLevel(4) @Nullable ScopePolicy policy,
+    @SinceLevel(4) int featureLevel,
+    @SinceLevel(4) boolean deletesData)
     implements StoreObject {
 
   /** The name of the default scope, which always exists and is not stored. */
@@ -54,6 +60,18 @@ public record Scope(
         .orThrow();
   }
 
+  /** A scope as version 0.3.0 stored it. */
+  public Scope(
+      ScopeId id,
+      Meta meta,
+      String name,
+      ScopeQuota quota,
+      long generation,
+      @Nullable Instant removed,
+      List<ClientCertificate> certificates) {
+    this(id, meta, name, quota, generation, removed, certificates, null, 0, false);
+  }
+
   /** A scope without certificates. */
   public Scope(
       ScopeId id,
@@ -72,21 +90,73 @@ public record Scope(
 
   @Override
   public Scope withMeta(Meta newMeta) {
-    return new Scope(id, newMeta, name, quota, generation, removed, certificates);
+    return new Scope(
+        id,
+        newMeta,
+        name,
+        quota,
+        generation,
+        removed,
+        certificates,
+        policy,
+        featureLevel,
+        deletesData);
   }
 
   /** The same with another quota. */
   public Scope withQuota(ScopeQuota newQuota) {
-    return new Scope(id, meta, name, newQuota, generation, removed, certificates);
+    return new Scope(
+        id,
+        meta,
+        name,
+        newQuota,
+        generation,
+        removed,
+        certificates,
+        policy,
+        featureLevel,
+        deletesData);
   }
 
   /** The same, removed at a time. */
   public Scope withRemoved(Instant at) {
-    return new Scope(id, meta, name, quota, generation, at, certificates);
+    return new Scope(
+        id, meta, name, quota, generation, at, certificates, policy, featureLevel, deletesData);
   }
 
   /** The same with other certificates. */
   public Scope withCertificates(List<ClientCertificate> newCertificates) {
-    return new Scope(id, meta, name, quota, generation, removed, newCertificates);
+    return new Scope(
+        id,
+        meta,
+        name,
+        quota,
+        generation,
+        removed,
+        newCertificates,
+        policy,
+        featureLevel,
+        deletesData);
+  }
+
+  /** The same with another policy. */
+  public Scope withPolicy(ScopePolicy newPolicy) {
+    return new Scope(
+        id,
+        meta,
+        name,
+        quota,
+        generation,
+        removed,
+        certificates,
+        newPolicy,
+        featureLevel,
+        deletesData);
+  }
+
+  /** The same, whose removal deletes the data of its volumes. */
+  public Scope deletingData() {
+    return new Scope(
+        id, meta, name, quota, generation, removed, certificates, policy, featureLevel, true);
   }
 }

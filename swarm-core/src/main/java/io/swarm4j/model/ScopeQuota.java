@@ -30,7 +30,10 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     CONFIGS,
     VOLUMES,
     @SinceLevel(3)
-    RECORDS
+    RECORDS,
+    /** Bytes that managers store, and that nodes hold as copies of secrets and configs. */
+    @SinceLevel(4)
+    STORED_BYTES
   }
 
   public ScopeQuota {

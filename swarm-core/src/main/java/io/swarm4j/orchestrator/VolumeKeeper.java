@@ -4,6 +4,7 @@ import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.SlotKey;
@@ -15,6 +16,7 @@ import io.swarm4j.model.Volume;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import io.swarm4j.volume.internal.VolumeClaims;
 import io.swarm4j.volume.internal.VolumeHomes;
@@ -85,13 +87,16 @@ final class VolumeKeeper implements Reconciler {
           homesChanged = true;
         }
       } else if (change.before() instanceof Cluster before) {
+        homesChanged |=
+            !Objects.equals(before.spec().scopePolicy(), tx.cluster().spec().scopePolicy());
         if (before.featureLevel() < VolumeCatalog.LEVEL && VolumeCatalog.isStored(tx)) {
           VolumeClaims.adopt(tx);
         }
       } else if (change.after() == null && change.before() instanceof Node node) {
         VolumeClaims.nodeRemoved(tx, node.id());
+        PendingDeletions.of(tx, node.id()).forEach(deletion -> tx.delete(deletion.id()));
       } else {
-        homesChanged |= change.latest() instanceof Volume;
+        homesChanged |= change.latest() instanceof Volume || change.latest() instanceof Scope;
       }
     }
     if (homesChanged) {

@@ -6,10 +6,12 @@ import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.ScopeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A runtime with something that ends after it.
@@ -21,6 +23,11 @@ import java.util.function.UnaryOperator;
 record ClosingRuntime(
     Runtime runtime, UnaryOperator<NodeDescription> completion, Runnable afterwards)
     implements Runtime {
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return runtime.deleteVolumes(scope, name);
+  }
 
   @Override
   public NodeDescription describe() {

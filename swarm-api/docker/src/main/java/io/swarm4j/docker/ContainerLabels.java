@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 final class ContainerLabels {
   static final String OWNER = "io.swarm4j.owner";
   private static final String SCOPE = "io.swarm4j.scope";
-  private static final String SCOPE_ID = "io.swarm4j.scope.id";
+  static final String SCOPE_ID = "io.swarm4j.scope.id";
   static final String TASK = "io.swarm4j.task";
 
   /** Versions of secrets and configs, such as {@code secret:key@1,config:settings@2}. */

@@ -15,6 +15,7 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.GuestServices;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Reason;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.TaskSpec.LogDriver;
 import io.swarm4j.model.UnavailableException;
@@ -131,6 +132,15 @@ public final class DockerRuntime implements Runtime {
    */
   public static Builder builder(Time time, String owner) {
     return new Builder(time, owner);
+  }
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return work.call(
+        () -> {
+          EngineVolumes.delete(engine, owner, scope, name);
+          return true;
+        });
   }
 
   @Override

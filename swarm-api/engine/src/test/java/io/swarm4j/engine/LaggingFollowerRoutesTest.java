@@ -213,6 +213,7 @@ class LaggingFollowerRoutesTest {
         };
     query("POST /swarm4j/scopes/create", none, "name=acme");
     query("POST /swarm4j/scopes/update", one, "name=acme&quota=tasks%3D1");
+    query("POST /swarm4j/scopes/policy", one, "name=acme&set=ports%3D80");
     query("POST /swarm4j/scopes/remove", one, "name=acme");
     String certificate = "scope=acme&name=ann&role=read&days=1";
     query("POST /swarm4j/certificates/issue", one, certificate);

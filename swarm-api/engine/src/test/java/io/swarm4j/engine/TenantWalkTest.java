@@ -120,6 +120,8 @@ class TenantWalkTest {
       OPERATOR   POST /swarm/update
       OPERATOR   GET /swarm/unlockkey
       OPERATOR   POST /swarm/unlock
+      READ       GET /swarm4j/releases
+      READ       GET /swarm4j/releases/traefik
       READ       GET /swarm4j/explain
       READ       GET /swarm4j/explain/{name}
       DEPLOY     POST /swarm4j/services/{name}/promote
@@ -129,6 +131,7 @@ class TenantWalkTest {
       OPERATOR   POST /swarm4j/backup
       OPERATOR   POST /swarm4j/finish-upgrade
       OPERATOR   GET /swarm4j/scopes
+      OPERATOR   POST /swarm4j/scopes/policy?name=acme
       OPERATOR   POST /swarm4j/scopes/create?name=more
       OPERATOR   POST /swarm4j/scopes/update?name=acme&quota=tasks%3D1
       OPERATOR   POST /swarm4j/scopes/remove?name=bolt

@@ -74,6 +74,7 @@ public final class SwarmNodeBuilder {
   private @Nullable CertificateIssuer externalAuthority;
   private @Nullable UnlockKey unlockKey;
   private AccessPolicy access = AccessPolicy.OPEN;
+  private final List<Integer> reservedPorts = new ArrayList<>();
   private final List<Admission> admission = new ArrayList<>();
   private @Nullable Duration electionTimeout;
   private @Nullable Duration failover;
@@ -206,6 +207,18 @@ public final class SwarmNodeBuilder {
   /** What runs the tasks; by default in-JVM code. */
   public SwarmNodeBuilder runtime(RuntimeFactory factory) {
     runtime = factory;
+    return this;
+  }
+
+  /**
+   * Closes a port to restricted services of the whole swarm, because this process listens on it, as
+   * with an Engine API. Those of the node itself are closed anyway.
+   */
+  public SwarmNodeBuilder reservePort(int port) {
+    Check.of("SwarmNode")
+        .that(port >= 0 && port <= 65535, "reservePort", port, "0 to 65535")
+        .orThrow();
+    reservedPorts.add(port);
     return this;
   }
 
@@ -456,7 +469,8 @@ public final class SwarmNodeBuilder {
         access,
         admission,
         electionTimeout(),
-        time);
+        time,
+        List.copyOf(reservedPorts));
   }
 
   /**

@@ -132,7 +132,12 @@ final class DataDirectory implements AutoCloseable {
     return new TaskFolder(
         root.resolve("tasks").resolve(task.toString()),
         memory.resolve(task.toString()),
-        scope == null ? volumes() : root.resolve("scopes").resolve(scope.toString()));
+        volumes(scope));
+  }
+
+  /** Where the volumes of a scope stand. */
+  Path volumes(@Nullable ScopeId scope) {
+    return scope == null ? volumes() : root.resolve("scopes").resolve(scope.toString());
   }
 
   /** Where the volumes of the default scope stand. */

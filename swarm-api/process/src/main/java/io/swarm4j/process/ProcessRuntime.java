@@ -9,11 +9,13 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.Volumes;
+import io.swarm4j.internal.Folders;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.ResourceRequirements;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.process.internal.ProcessExtension;
@@ -103,6 +105,17 @@ public final class ProcessRuntime implements Runtime {
    */
   public static Builder builder(Time time, Path directory) {
     return new Builder(time, directory);
+  }
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return name.isEmpty() && scope != null
+        ? work.call(
+            () -> {
+              Folders.delete(data.volumes(scope));
+              return true;
+            })
+        : new VolumeFolders(data.volumes(scope), work).remove(name);
   }
 
   @Override

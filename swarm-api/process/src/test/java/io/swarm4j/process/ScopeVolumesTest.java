@@ -73,6 +73,9 @@ class ScopeVolumesTest {
       assertThat(swarm.await(view -> view.scopeNamed("acme") == null, LONG)).isTrue();
       Swarm successor = swarm.scopes().create("acme", ScopeQuota.NONE);
       assertThat(addRow(successor, "successor")).containsExactly("successor");
+
+      successor.volumes().delete("data");
+      assertThat(addRow(successor, "afresh")).containsExactly("afresh");
     }
   }
 }

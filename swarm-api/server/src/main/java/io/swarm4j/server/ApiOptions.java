@@ -3,6 +3,7 @@ package io.swarm4j.server;
 import io.swarm4j.engine.EngineApi;
 import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.model.Check;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -66,5 +67,12 @@ final class ApiOptions {
     EngineApi api = builder.start();
     out.println("API with TLS: " + api.hosts().get(0));
     return api;
+  }
+
+  /** Keeps tenants from publishing the port. */
+  void applyTo(SwarmNodeBuilder builder) {
+    if (address != null) {
+      builder.reservePort(address.getPort());
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.engine.NodeSeat;
 import io.swarm4j.engine.TlsOptions;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.SwarmNodeBuilder;
 import java.io.PrintStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -106,5 +107,12 @@ final class MonitorOptions {
     out.println("live page: " + root + "dashboard/");
     out.println("metrics: " + root + "metrics");
     return api;
+  }
+
+  /** Keeps tenants from publishing the port. */
+  void applyTo(SwarmNodeBuilder builder) {
+    if (address != null) {
+      builder.reservePort(address.getPort());
+    }
   }
 }

@@ -290,6 +290,8 @@ public class NodeCommand implements Callable<Integer> {
       members.accept(builder);
     }
     secrets.applyTo(builder);
+    remote.applyTo(builder);
+    monitor.applyTo(builder);
     if (clusterId != null) {
       clusterId.accept(builder);
     }

@@ -2,6 +2,7 @@ package io.swarm4j.server;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -30,7 +31,7 @@ final class ScopeCommand {
         split = ",",
         description =
             "Limits such as cpu=2,memory=4g,tasks=20; also services, ports, networks, secrets,"
-                + " configs, volumes and records. The amount `unlimited` lifts one.")
+                + " configs, volumes, records and stored-bytes. The amount `unlimited` lifts one.")
     private List<String> quota = new ArrayList<>();
 
     String query() {
@@ -65,8 +66,37 @@ final class ScopeCommand {
           "Removes a scope with its services, networks, secrets, configs and certificates.")
   void remove(
       @Mixin NodeSocket node,
-      @Parameters(paramLabel = "NAME", description = "The scope.") String name) {
-    print(node.ask("POST", "scopes/remove?" + NodeSocket.parameter("name", name)));
+      @Parameters(paramLabel = "NAME", description = "The scope.") String name,
+      @Option(names = "--volumes", description = "Deletes the data of its volumes on all nodes.")
+          boolean volumes) {
+    print(
+        node.ask(
+            "POST", "scopes/remove?" + NodeSocket.parameter("name", name) + "&volumes=" + volumes));
+  }
+
+  @Command(name = "policy", description = "Shows or changes what services of scopes may ask for.")
+  void policy(
+      @Mixin NodeSocket node,
+      @Parameters(
+              paramLabel = "NAME",
+              arity = "0..1",
+              description = "The scope (default: all scopes).")
+          @Nullable String name,
+      @Option(
+              names = "--set",
+              paramLabel = "PART=VALUE,...",
+              description =
+                  "One of ports=80,8000-8999, images=registry.example.com/*, nodes=node.role==worker,"
+                      + " constraints=node.labels.zone, local-data=requires. An empty value inherits.")
+          @Nullable List<String> settings) {
+    List<String> query = new ArrayList<>();
+    if (name != null) {
+      query.add(NodeSocket.parameter("name", name));
+    }
+    if (settings != null) {
+      settings.forEach(setting -> query.add(NodeSocket.parameter("set", setting)));
+    }
+    print(node.ask("POST", "scopes/policy?" + String.join("&", query)));
   }
 
   private void print(String text) {

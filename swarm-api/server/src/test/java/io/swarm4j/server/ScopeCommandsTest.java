@@ -9,6 +9,7 @@ import io.swarm4j.model.ScopeQuota;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -55,6 +56,28 @@ class ScopeCommandsTest {
     assertThat(run("scope ls")).containsPattern("\nacme +\\w{25} +active +0 +cpu=2,memory=1536m$");
     assertThat(run("scope rm acme")).startsWith("0 scope acme is closed");
     assertThat(swarm.scopes().list()).allMatch(scope -> scope.isRemoved());
+  }
+
+  @Test
+  void aPolicyIsSetForTheSwarmOrAScope() {
+    run("scope create acme --quota stored-bytes=8m");
+    assertThat(run("scope policy --set ports=80,8000-8999 --set nodes=node.role==worker"))
+        .startsWith("0 ports=80,8000-8999");
+    assertThat(run("scope policy acme --set ports=443"))
+        .contains("ports=443", "nodes=node.role==worker", "local-data=requires");
+    for (String wrong :
+        List.of(
+            "port=1",
+            "ports=9-1",
+            "images=a*b",
+            "nodes=role==a",
+            "constraints=zone",
+            "local-data=yes")) {
+      assertThat(run("scope policy acme --set ports=1 --set " + wrong)).startsWith("1 ");
+    }
+    assertThat(swarm.scopes().get("acme").policy().ports()).containsExactly("443");
+    assertThat(run("scope policy acme --set ports=")).startsWith("0 ports=80,8000-8999");
+    assertThat(run("scope rm acme --volumes")).startsWith("0 ");
   }
 
   @Test

@@ -100,9 +100,25 @@ public sealed interface ToManager {
    *     repeats; null from older nodes in a swarm without a failover time
    * @param closing whether the node is ending its tasks, and takes no more
    * @param clock as in {@link Register}
+   * @param deleted the orders to delete data that it has carried out
    */
-  record Heartbeat(long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock)
+  record Heartbeat(
+      long session,
+      @Nullable Instant sent,
+      boolean closing,
+      @Nullable Instant clock,
+      List<String> deleted)
       implements ToManager {
+    public Heartbeat {
+      deleted = deleted == null ? List.of() : List.copyOf(deleted);
+    }
+
+    /** Of a node that has deleted nothing. */
+    public Heartbeat(
+        long session, @Nullable Instant sent, boolean closing, @Nullable Instant clock) {
+      this(session, sent, closing, clock, List.of());
+    }
+
     /** Of a node that does not tell its time. */
     public Heartbeat(long session, @Nullable Instant sent, boolean closing) {
       this(session, sent, closing, null);

@@ -49,6 +49,7 @@ public sealed interface ToNode {
    * @param sent what the heartbeat said of itself
    * @param spread the time over which nodes shall spread their return if they lose this leader
    * @param clock the swarm's time; null from older leaders
+   * @param deletions data that the node shall delete
    */
   record HeartbeatHeard(
       long session,
@@ -58,8 +59,26 @@ public sealed interface ToNode {
       @Nullable Duration unconfirmed,
       @Nullable Instant sent,
       @Nullable Duration spread,
-      @Nullable Instant clock)
+      @Nullable Instant clock,
+      List<String> deletions)
       implements ToNode {
+    public HeartbeatHeard {
+      deletions = deletions == null ? List.of() : List.copyOf(deletions);
+    }
+
+    /** Without deletions. */
+    public HeartbeatHeard(
+        long session,
+        Duration next,
+        long assignments,
+        @Nullable Duration failover,
+        @Nullable Duration unconfirmed,
+        @Nullable Instant sent,
+        @Nullable Duration spread,
+        @Nullable Instant clock) {
+      this(session, next, assignments, failover, unconfirmed, sent, spread, clock, List.of());
+    }
+
     /** Of a leader that does not tell the time. */
     public HeartbeatHeard(
         long session,

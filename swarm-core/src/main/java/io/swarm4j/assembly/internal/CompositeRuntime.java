@@ -9,6 +9,7 @@ import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeDescription.Images;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.model.internal.ImageSupport;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several runtimes of one node. A task goes to the first that has registered its image, else to the
@@ -105,6 +107,11 @@ public final class CompositeRuntime implements Runtime {
   @Override
   public List<Fault> unanswerable(ContainerSpec spec) {
     return runtimeOf(spec).unanswerable(spec);
+  }
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return fromAll(runtime -> runtime.deleteVolumes(scope, name).thenApply(done -> List.of()));
   }
 
   @Override

@@ -7,16 +7,23 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** A runtime whose description is completed by its node: name, labels, credentials. */
 record DescribedRuntime(UnaryOperator<NodeDescription> completion, Runtime runtime)
     implements Runtime {
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return runtime.deleteVolumes(scope, name);
+  }
 
   @Override
   public NodeDescription describe() {

@@ -51,6 +51,18 @@ public final class TrafficShares {
     return weights;
   }
 
+  /** The percentage of all traffic that goes to canaries; at least 1 if they get any. */
+  public static int ofCanaries(Service service, List<Task> serving) {
+    Map<TaskId, Integer> weights = weights(service, serving);
+    int all = weights.values().stream().mapToInt(Integer::intValue).sum();
+    int canaries =
+        serving.stream()
+            .filter(service::isCanary)
+            .mapToInt(task -> weights.getOrDefault(task.id(), 0))
+            .sum();
+    return all == 0 ? 0 : ceiling(WHOLE * canaries, all);
+  }
+
   private static int ceiling(int dividend, int divisor) {
     return (dividend + divisor - 1) / divisor;
   }

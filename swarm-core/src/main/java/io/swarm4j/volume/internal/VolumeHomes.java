@@ -10,7 +10,9 @@ import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.Volume;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -39,14 +41,20 @@ public final class VolumeHomes {
     return false;
   }
 
-  private static boolean isRequired(ServiceSpec spec) {
-    return MovePolicy.orDefault(spec.labels()).localData() == MovePolicy.LocalData.REQUIRES;
+  private static boolean isRequired(State state, ServiceId id, ServiceSpec spec) {
+    Service service = state.service(id);
+    MovePolicy.LocalData ofScope =
+        service == null || spec.labels().containsKey("swarm4j.moves.local-data")
+            ? null
+            : ScopePolicies.of(Confinement.whole(state), service.scope()).localData();
+    return (ofScope == null ? MovePolicy.orDefault(spec.labels()).localData() : ofScope)
+        == MovePolicy.LocalData.REQUIRES;
   }
 
   /** The policy is that of the present spec: to change it replaces no task. */
   static boolean isRequired(State state, Task task) {
     Service service = state.service(task.serviceId());
-    return service != null && isRequired(service.spec());
+    return service != null && isRequired(state, service.id(), service.spec());
   }
 
   /** The node that has the data of a slot; null if there is none, or it is gone. */
@@ -54,7 +62,7 @@ public final class VolumeHomes {
     Service found = state.service(service);
     return found == null
         ? null
-        : home(state, service, found.spec(), slot, isRequired(found.spec()));
+        : home(state, service, found.spec(), slot, isRequired(state, service, found.spec()));
   }
 
   /** The same for the volumes that a task mounts. */
@@ -98,7 +106,9 @@ public final class VolumeHomes {
   /** The home of a slot if its next task may run nowhere else. */
   public static @Nullable NodeId onlyHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
-    return isKept(spec) && isRequired(spec) ? home(state, service, spec, slot, true) : null;
+    return isKept(spec) && isRequired(state, service, spec)
+        ? home(state, service, spec, slot, true)
+        : null;
   }
 
   /** The same for a task that exists. */

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code tasks.customer}: the addresses of its running tasks;
  *   <li>{@code canary.customer}: those of its running canaries, also if they get no share of the
  *       connections, and so are behind no other name of the service;
+ *   <li>{@code stable.customer} and {@code next.customer}, for routers: those of its other running
+ *       tasks, and those of its canaries. If one side has none, its name stands for the other, so a
+ *       router with outdated weights loses no request;
  *   <li>{@code 2.customer}: that of the running task in slot 2; for a global service the slot is
  *       the node's id;
  *   <li>{@code customer.2.<task id>}: that of one running task;
@@ -51,6 +54,8 @@ import org.jspecify.annotations.Nullable;
 public final class Discovery implements NameResolver {
   private static final String TASKS = "tasks.";
   private static final String CANARY = "canary.";
+  private static final String STABLE = "stable.";
+  private static final String NEXT = "next.";
 
   private final Supplier<? extends State> states;
   private final Predicate<Ip> held;
@@ -194,6 +199,13 @@ public final class Discovery implements NameResolver {
       List<ServiceId> named = snapshot.names.services(network, key.substring(CANARY.length()));
       Set<Ip> found = new LinkedHashSet<>();
       named.forEach(id -> found.addAll(addresses(canaries(snapshot.state, id), network)));
+      return new Found(!named.isEmpty(), false, List.copyOf(found));
+    }
+    if (key.startsWith(STABLE) || key.startsWith(NEXT)) {
+      List<ServiceId> named = snapshot.names.services(network, key.substring(key.indexOf('.') + 1));
+      Set<Ip> found = new LinkedHashSet<>();
+      named.forEach(
+          id -> found.addAll(addresses(release(snapshot, id, key.startsWith(NEXT)), network)));
       return new Found(!named.isEmpty(), false, List.copyOf(found));
     }
     if (key.indexOf('.') > 0) {
@@ -373,6 +385,14 @@ public final class Discovery implements NameResolver {
     return snapshot.state.tasksOf(service).stream()
         .filter(task -> wanted.include(task) && (owner == null || !owner.withholdsTraffic(task)))
         .toList();
+  }
+
+  private static List<Task> release(Snapshot snapshot, ServiceId id, boolean next) {
+    Service service = snapshot.state.service(id);
+    List<Task> all = running(snapshot, id);
+    List<Task> own =
+        all.stream().filter(task -> service != null && service.isCanary(task) == next).toList();
+    return own.isEmpty() ? all : own;
   }
 
   private static List<Task> canaries(State state, ServiceId id) {

@@ -124,6 +124,10 @@ class ScopeNamesTest {
     assertThat(addresses(router, "Web.acme.scopes")).containsExactly("10 " + virtual);
     assertThat(addresses(router, "tasks.web.globex.scopes"))
         .containsExactly("0 " + address(globex, 1));
+    for (String release : List.of("stable", "next")) {
+      assertThat(addresses(router, release + ".web.acme.scopes"))
+          .containsExactly("0 " + address(acme, 1));
+    }
     assertThat(addresses(router, "1.web.acme.scopes")).containsExactly("0 " + address(acme, 1));
     assertThat(addresses(plain, "web.acme.scopes")).as("on the same networks").isEmpty();
     assertThat(addresses(router, "db.initech.scopes")).isEmpty();

@@ -12,7 +12,6 @@ import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.scheduler.ClusterVolumes;
@@ -54,6 +53,7 @@ public final class AdmissionChain implements AutoCloseable {
   private final Loop timers;
   private final Time time;
   private final ClusterVolumes volumes;
+  private final StoredBytes bytes;
 
   /** Each fails a review that is under way. */
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
@@ -74,6 +74,10 @@ public final class AdmissionChain implements AutoCloseable {
     this.timers = timers;
     this.time = options.time();
     this.volumes = options.placement().volumes();
+    this.bytes =
+        new StoredBytes(
+            options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
+            HeapGuard.of(time));
   }
 
   /** Has {@code runner} run a request, as often as it takes to admit it. */
@@ -151,15 +155,13 @@ public final class AdmissionChain implements AutoCloseable {
     return !links.isEmpty();
   }
 
-  private static <T> T withinQuotas(Transaction tx, Supplier<T> request) {
+  private <T> T withinQuotas(Transaction tx, Supplier<T> request) {
     StoreTransaction whole = Review.whole(tx);
     int start = whole.size();
     T result = request.get();
-    if (whole.journal().subList(start, whole.size()).stream()
-        .map(Change::latest)
-        .anyMatch(object -> !object.scope().isEmpty() && !(object instanceof StoredRecord))) {
-      ScopeQuotas.check(whole, Review.changesSince(whole, start));
-    }
+    List<Change> changes = Review.changesSince(whole, start);
+    ScopeQuotas.check(whole, changes);
+    bytes.check(whole, changes);
     return result;
   }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +135,13 @@ final class FieldRules<C> {
         record(inner, place, path);
       }
     }
+  }
+
+  /** The components of a record that are set. */
+  static Stream<Object> values(Record record) {
+    return Stream.of(record.getClass().getRecordComponents())
+        .flatMap(field -> Stream.ofNullable(read(field, record)))
+        .filter(value -> !isZero(value) && !value.equals(Map.of()) && !value.equals(List.of()));
   }
 
   private static boolean isZero(Object value) {

@@ -3,6 +3,7 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.Admission.Request;
 import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.agent.TerminalSize;
+import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.model.Affinity;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConfigReference;
@@ -24,6 +25,8 @@ import io.swarm4j.model.Mount;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.Placement;
 import io.swarm4j.model.PortSpec;
@@ -52,6 +55,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What the restricted profile allows in each field of a spec. An instance judges one spec. */
 final class RestrictedFields {
@@ -124,10 +128,8 @@ final class RestrictedFields {
             Integer.class,
             RestrictedFields::mayPublish,
             its ->
-                "0 for a free port, or one from "
-                    + its.profile.firstPort()
-                    + " to "
-                    + its.profile.lastPort()
+                "0 for a free port, or one "
+                    + its.openPorts()
                     + " that the swarm itself does not use")
         .when(
             PortSpec.class,
@@ -174,7 +176,13 @@ final class RestrictedFields {
   private static void container() {
     Class<?> container = ContainerSpec.class;
     RULES
-        .open(container, "image command args workingDir user groups tty openStdin readOnly init")
+        .given(
+            container,
+            "image",
+            String.class,
+            (its, image) -> its.rules.allowsImage(image),
+            its -> "an image of " + String.join(", ", its.rules.policy().images()))
+        .open(container, "command args workingDir user groups tty openStdin readOnly init")
         .open(container, "stopSignal health probes healthTimes mounts secrets configs hosts")
         .open(container, "moreHosts dns exposedPorts privileges hiddenEnv envOrder")
         .when(container, "env", Map.Entry.class, each -> !readsNode(each.getValue()), NO_NODE)
@@ -265,12 +273,16 @@ final class RestrictedFields {
 
   private static void placement() {
     RULES
-        .when(
+        .given(
             Placement.class,
             "constraints",
             Constraint.class,
-            RestrictedFields::choosesNoNode,
-            "only node.role==worker and node.platform")
+            (its, constraint) -> choosesNoNode(constraint) || its.rules.allows(constraint),
+            its ->
+                "only node.role==worker and node.platform"
+                    + its.rules.policy().constraints().stream()
+                        .map(key -> " and " + key)
+                        .collect(Collectors.joining()))
         .open(Constraint.class, "key operator value written")
         .open(Placement.class, "preferences maxReplicasPerNode platforms topology")
         .open(Placement.SpreadPreference.class, "descriptor")
@@ -327,12 +339,14 @@ final class RestrictedFields {
   private final State whole;
   private final String scope;
   private final Record spec;
+  private final PolicyRules rules;
 
   RestrictedFields(RestrictedProfile profile, Request request, Record spec) {
     this.profile = profile;
     this.whole = request.state();
     this.scope = request.scope();
     this.spec = spec;
+    this.rules = PolicyRules.of(whole, scope);
   }
 
   /** A fault for each value that is not allowed. */
@@ -348,7 +362,7 @@ final class RestrictedFields {
                   false,
                   Fault.Code.UNSUPPORTED,
                   path,
-                  value instanceof Map.Entry<?, ?> entry ? entry.getKey() : value,
+                  written(path, value),
                   "in the restricted profile, " + accepted));
     }
     return check;
@@ -396,11 +410,52 @@ final class RestrictedFields {
                 .noneMatch(mount -> mount.type() == Mount.MountType.VOLUME);
   }
 
+  /** A value as its author knows it; of options only the keys, because values may be secret. */
+  private Object written(String path, Object value) {
+    if (value instanceof Map.Entry<?, ?> entry) {
+      return entry.getKey();
+    } else if (value instanceof Constraint constraint) {
+      return constraint.asWritten().strip();
+    } else if (value instanceof TaskSpec.LogDriver driver) {
+      return driver.name().isEmpty() ? String.join(", ", driver.options().keySet()) : driver.name();
+    } else if (value instanceof Enum<?> constant) {
+      return constant.name().toLowerCase(Locale.ROOT);
+    } else if (value instanceof Duration duration) {
+      return Sentences.span(duration);
+    } else if (value instanceof Record record
+        && record.toString().startsWith(record.getClass().getSimpleName() + "[")) {
+      return FieldRules.values(record)
+          .map(part -> written("", part).toString())
+          .collect(Collectors.joining(" "));
+    }
+    Network network =
+        path.endsWith(".network") ? NetworkLookup.find(whole.in(scope), value.toString()) : null;
+    return network == null ? value : network.name();
+  }
+
   private boolean mayPublish(int port) {
-    return port >= profile.firstPort()
-        && port <= profile.lastPort()
+    boolean inRange =
+        rules.policy().ports().isEmpty()
+            ? port >= profile.firstPort() && port <= profile.lastPort()
+            : rules.policy().hasPort(port);
+    return inRange
         && !SWARM_PORTS.contains(port)
-        && port != whole.cluster().spec().dataPathPort();
+        && port != whole.cluster().spec().dataPathPort()
+        && whole.nodes().stream().noneMatch(node -> listensOn(node, port));
+  }
+
+  private static boolean listensOn(Node node, int port) {
+    NodeDescription.Relay relay = node.description().relay();
+    return node.description().reservedPorts().contains(port)
+        || (relay != null && relay.address().endsWith(":" + port))
+        || (node.manager() != null && node.manager().address().endsWith(":" + port));
+  }
+
+  private String openPorts() {
+    List<String> ports = rules.policy().ports();
+    return ports.isEmpty()
+        ? "from " + profile.firstPort() + " to " + profile.lastPort()
+        : "of " + String.join(", ", ports);
   }
 
   /** One that does not exist is refused for that by the checks of every swarm. */

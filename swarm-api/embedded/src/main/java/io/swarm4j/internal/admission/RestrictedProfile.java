@@ -2,6 +2,7 @@ package io.swarm4j.internal.admission;
 
 import io.swarm4j.Admission;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Images;
@@ -45,7 +46,8 @@ public record RestrictedProfile(
     if (request.kind().equals(Proposal.JOB_RUN)) {
       run(request);
     } else if (!onlyShrinks(request)) {
-      request.change(ServiceSpec.class, this::completed);
+      PolicyRules rules = PolicyRules.of(request.state(), request.scope());
+      request.change(ServiceSpec.class, spec -> rules.placed(completed(spec)));
       request.after(Record.class).ifPresent(spec -> check(request, spec).orThrow());
     }
   }
@@ -57,6 +59,13 @@ public record RestrictedProfile(
     Service job = request.state().in(request.scope()).serviceNamed(request.name());
     if (job != null && !WorkerLabels.isWorker(job.spec())) {
       Check check = check(request, job.spec());
+      List<Constraint> nodes = PolicyRules.of(request.state(), request.scope()).policy().nodes();
+      check.that(
+          job.spec().task().placement().constraints().containsAll(nodes),
+          Fault.Code.MISSING,
+          "task.placement.constraints",
+          "",
+          nodes + ", which the policy adds when you update the job");
       check.that(
           completed(job.spec()).equals(job.spec()),
           Fault.Code.MISSING,
@@ -80,9 +89,11 @@ public record RestrictedProfile(
   private static boolean onlyShrinks(Request request) {
     ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
     ServiceSpec after = request.after(ServiceSpec.class).orElse(null);
-    return before != null
-        && after != null
-        && before.mode() instanceof ServiceMode.Replicated was
+    return before != null && after != null && onlyShrinks(before, after);
+  }
+
+  static boolean onlyShrinks(ServiceSpec before, ServiceSpec after) {
+    return before.mode() instanceof ServiceMode.Replicated was
         && after.mode() instanceof ServiceMode.Replicated wanted
         && wanted.replicas() < was.replicas()
         && before.withMode(wanted).equals(after);

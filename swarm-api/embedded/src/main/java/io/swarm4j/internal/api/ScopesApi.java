@@ -3,14 +3,17 @@ package io.swarm4j.internal.api;
 import io.swarm4j.Scopes;
 import io.swarm4j.Swarm;
 import io.swarm4j.internal.Host;
+import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Meta;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +43,19 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   }
 
   private static Scope create(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
-    Scope scope = new Scope(id, Meta.NEW, name, quota, tx.revision(), null);
+    int level = tx.cluster().featureLevel();
+    Scope scope =
+        new Scope(
+            id,
+            Meta.NEW,
+            name,
+            quota,
+            tx.revision(),
+            null,
+            List.of(),
+            null,
+            level < ScopePolicies.LEVEL ? 0 : level,
+            false);
     requireFree(tx, name);
     return tx.put(scope);
   }
@@ -144,5 +159,42 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
           }
           return null;
         });
+  }
+
+  @Override
+  public void removeWithData(String name) {
+    host.join(
+        host.submit(
+            tx -> {
+              Scope scope = named(tx, name);
+              return tx.put(
+                  (scope.isRemoved() ? scope : scope.withRemoved(tx.now())).deletingData());
+            }));
+  }
+
+  @Override
+  public Scope setPolicy(String name, ScopePolicy policy) {
+    Objects.requireNonNull(policy, "policy");
+    return host.join(host.submit(tx -> tx.put(live(tx, name).withPolicy(policy))));
+  }
+
+  /**
+   * Changes a policy in one request, so that no other change is lost.
+   *
+   * @param name of the scope; null for the swarm's policy
+   */
+  public void changePolicy(
+      @Nullable String name, Function<@Nullable ScopePolicy, ScopePolicy> change) {
+    host.join(
+        host.submit(
+            tx -> {
+              if (name == null) {
+                ClusterSpec spec = tx.cluster().spec();
+                return tx.put(
+                    tx.cluster().withSpec(spec.withScopePolicy(change.apply(spec.scopePolicy()))));
+              }
+              Scope scope = live(tx, name);
+              return tx.put(scope.withPolicy(change.apply(scope.policy())));
+            }));
   }
 }

@@ -5,7 +5,9 @@ import io.swarm4j.internal.Host;
 import io.swarm4j.internal.explain.VolumeStanding;
 import io.swarm4j.model.Account;
 import io.swarm4j.model.Volume;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.volume.internal.PendingDeletions;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.Comparator;
 import java.util.List;
@@ -40,12 +42,30 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
   public CompletionStage<@Nullable Void> releaseAsync(String volume) {
+    return remove(volume, false);
+  }
+
+  @Override
+  public void delete(String volume) {
+    engine.join(deleteAsync(volume));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> deleteAsync(String volume) {
+    return remove(volume, true);
+  }
+
+  private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(
         tx -> {
           // A swarm that stores none yet still knows them, and says why it cannot release them.
           List<Volume> all =
               VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
-          VolumeCatalog.release(tx, Lookup.volume(all, volume));
+          Volume found = Lookup.volume(all, volume);
+          VolumeCatalog.release(tx, found);
+          if (withData) {
+            PendingDeletions.add(Confinement.whole(tx), found.home(), found.scope(), found.name());
+          }
           return null;
         });
   }

@@ -8,6 +8,7 @@ import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.volume.internal.PendingDeletions;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -61,6 +62,9 @@ final class ScopeReaper implements Reconciler {
         return false;
       }
       tx.delete(object.id());
+    }
+    if (scope.deletesData()) { // any node may have a volume that was released
+      tx.nodes().forEach(node -> PendingDeletions.add(tx, node.id(), name, ""));
     }
     tx.delete(scope.id());
     return true;

@@ -7,6 +7,7 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.TaskId;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /** A runtime whose tasks faults can find, and which can outlive its agent. Thread-safe. */
 final class ObservedRuntime implements Runtime {
@@ -74,6 +76,11 @@ final class ObservedRuntime implements Runtime {
     if (!staysOpen) {
       runtime.close();
     }
+  }
+
+  @Override
+  public CompletionStage<?> deleteVolumes(@Nullable ScopeId scope, String name) {
+    return runtime.deleteVolumes(scope, name);
   }
 
   @Override

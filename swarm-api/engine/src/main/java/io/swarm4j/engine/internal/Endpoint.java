@@ -25,6 +25,7 @@ import io.swarm4j.engine.internal.routes.NetworkRoutes;
 import io.swarm4j.engine.internal.routes.NodeRoutes;
 import io.swarm4j.engine.internal.routes.OperatorRoutes;
 import io.swarm4j.engine.internal.routes.PayloadRoutes;
+import io.swarm4j.engine.internal.routes.ReleaseRoutes;
 import io.swarm4j.engine.internal.routes.ScopeRoutes;
 import io.swarm4j.engine.internal.routes.ServiceRoutes;
 import io.swarm4j.engine.internal.routes.StatsRoute;
@@ -103,6 +104,7 @@ public final class Endpoint implements AutoCloseable {
     new ImageRoutes(access, volumes).addTo(routes);
     new OperatorRoutes(access).addTo(routes);
     new ScopeRoutes(access).addTo(routes);
+    new ReleaseRoutes(access).addTo(routes);
     if (access.engine() != null) {
       ContainerAttachments attachments = new ContainerAttachments(access, guests);
       new GuestRoutes(access, access.engine(), attachments).addTo(routes);

@@ -68,6 +68,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -228,12 +229,25 @@ public final class MemberNode implements AutoCloseable {
     Map<String, String> labels = new TreeMap<>(said.engineLabels());
     labels.putAll(settings.engineLabels());
     NodeDescription all =
-        said.withHostname(settings.hostname()).withEngineLabels(labels).withTrust(own.describe());
+        said.withHostname(settings.hostname())
+            .withEngineLabels(labels)
+            .withTrust(own.describe())
+            .withReservedPorts(reservedPorts());
     String trouble =
         Stream.concat(Stream.of(said.trouble()), addressTroubles().stream())
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
     return (dataPlane == null ? all : all.withRelay(dataPlane.relay())).withTrouble(trouble);
+  }
+
+  /** Those of a manager also on a worker, which may be promoted. */
+  private List<Integer> reservedPorts() {
+    Set<Integer> ports = new TreeSet<>(settings.reservedPorts());
+    int listen = settings.listen().port();
+    if (listen != 0) {
+      ports.addAll(List.of(listen, listen + 1)); // the node API, and the managers' log
+    }
+    return List.copyOf(ports);
   }
 
   /** This node's manager learns the swarm's time from what the leader tells its agent. */

@@ -28,7 +28,8 @@ public record NodeSettings(
     AccessPolicy access,
     List<Admission> admission,
     Duration electionTimeout,
-    Time time) {
+    Time time,
+    List<Integer> reservedPorts) {
 
   public NodeSettings {
     engineLabels = Map.copyOf(engineLabels);
@@ -58,6 +59,7 @@ public record NodeSettings(
         access,
         admission,
         electionTimeout,
-        time);
+        time,
+        reservedPorts);
   }
 }

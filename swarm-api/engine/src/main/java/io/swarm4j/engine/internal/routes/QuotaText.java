@@ -109,7 +109,7 @@ final class QuotaText {
   }
 
   private static boolean isBytes(Resource resource) {
-    return resource == Resource.MEMORY;
+    return resource == Resource.MEMORY || resource == Resource.STORED_BYTES;
   }
 
   private static String name(Resource resource) {

@@ -16,13 +16,16 @@ import io.swarm4j.engine.json.Json;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.model.ClientCertificate;
 import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeRole;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ScopePolicies;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +47,7 @@ public final class ScopeRoutes {
         .get("/swarm4j/scopes", OPERATOR, this::list)
         .post("/swarm4j/scopes/create", OPERATOR, this::create)
         .post("/swarm4j/scopes/update", OPERATOR, this::update)
+        .post("/swarm4j/scopes/policy", OPERATOR, this::policy)
         .post("/swarm4j/scopes/remove", OPERATOR, this::remove)
         .get("/swarm4j/certificates", OPERATOR, this::listCertificates)
         .post("/swarm4j/certificates/issue", OPERATOR, this::issue)
@@ -96,9 +100,29 @@ public final class ScopeRoutes {
     return call.query().values().getOrDefault("quota", List.of());
   }
 
+  /** Changes the policy of a scope, or without a name the swarm's, and shows what is in force. */
+  private Response policy(Call call) {
+    String name = call.query().get("name");
+    List<String> settings = call.query().values().getOrDefault("set", List.of());
+    ScopesApi scopes = (ScopesApi) scopes();
+    if (!settings.isEmpty()) {
+      scopes.changePolicy(name, present -> PolicyText.change(present, settings));
+    }
+    View whole = scopes.host().view();
+    return text(
+        PolicyText.write(
+            name == null
+                ? Objects.requireNonNullElse(whole.cluster().spec().scopePolicy(), ScopePolicy.NONE)
+                : ScopePolicies.of(whole, scopes.get(name).name())));
+  }
+
   private Response remove(Call call) {
     String name = required(call, "name");
-    scopes().remove(name);
+    if (call.query().flag("volumes")) {
+      scopes().removeWithData(name);
+    } else {
+      scopes().remove(name);
+    }
     return text("scope " + name + " is closed; its name is free when its tasks have ended");
   }
 

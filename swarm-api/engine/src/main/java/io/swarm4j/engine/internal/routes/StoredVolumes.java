@@ -4,12 +4,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.Swarm;
+import io.swarm4j.SwarmVolumes;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Scope;
 import io.swarm4j.model.Volume;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.ScopePolicies;
 import io.swarm4j.volume.internal.VolumeCatalog;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +79,16 @@ final class StoredVolumes {
             || volume == null
             || (isHere(volume) && swarm.knownView().volume(volume.id()) == null)
         ? CompletableFuture.completedFuture(null)
-        : swarm.volumes().releaseAsync(volume.id().toString());
+        : remove(swarm.volumes(), volume);
+  }
+
+  /** A tenant has no other way to delete data. Scopes of version 0.3.0 keep theirs. */
+  private CompletionStage<?> remove(SwarmVolumes volumes, Volume volume) {
+    Scope scope = view.scopeNamed(volume.scope());
+    String id = volume.id().toString();
+    return scope != null && scope.featureLevel() >= ScopePolicies.LEVEL
+        ? volumes.deleteAsync(id)
+        : volumes.releaseAsync(id);
   }
 
   /**

@@ -1,0 +1,85 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.DoubleSupplier;
+
+/** Tells whether the heap is too full to store more. Thread-safe. */
+final class HeapGuard {
+  private static final double MAX_FOR_SCOPES = 0.7;
+
+  /** The operator still has room when tenants are refused. */
+  private static final double MAX_FOR_OPERATOR = 0.9;
+
+  private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(10);
+
+  /** After this much growth, the result of the last collection is outdated. */
+  private static final double MAX_DRIFT = 0.05;
+
+  private final Time time;
+  private final DoubleSupplier usage;
+  private final Runnable collector;
+  private long collectedAt;
+  private double live = -1;
+
+  /**
+   * @param usage the share of the space for long-lived objects that is taken, garbage included
+   */
+  HeapGuard(Time time, DoubleSupplier usage, Runnable collector) {
+    this.time = time;
+    this.usage = usage;
+    this.collector = collector;
+  }
+
+  /** One that never refuses on virtual time, where a run must follow from its seed. */
+  static HeapGuard of(Time time) {
+    return new HeapGuard(time, time instanceof VirtualTime ? () -> 0 : Pools::usage, System::gc);
+  }
+
+  /** Refuses a request that makes the state larger if there is no room. */
+  synchronized void requireRoom(String scope) {
+    double max = scope.isEmpty() ? MAX_FOR_OPERATOR : MAX_FOR_SCOPES;
+    double used = usage.getAsDouble();
+    if (used < max) {
+      return;
+    }
+    if (live < 0
+        || time.nanoTime() - collectedAt > COLLECTION_INTERVAL.toNanos()
+        || (live < max && used > live + MAX_DRIFT)) {
+      collector.run(); // garbage must not cause a refusal
+      collectedAt = time.nanoTime();
+      live = usage.getAsDouble();
+    }
+    if (live >= max) {
+      throw new ConflictException(
+          "the manager's memory is nearly full, so it stores nothing more; remove services, configs,"
+              + " secrets or records, or have the operator give the managers a larger heap");
+    }
+  }
+
+  /** The heap's pools for long-lived objects, looked up at first use. */
+  private static final class Pools {
+    private static final List<MemoryPoolMXBean> TENURED =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
+
+    static double usage() {
+      double fullest = 0;
+      for (MemoryPoolMXBean pool : TENURED) {
+        MemoryUsage now = pool.getUsage();
+        if (now.getMax() > 0) {
+          fullest = Math.max(fullest, (double) now.getUsed() / now.getMax());
+        }
+      }
+      return fullest;
+    }
+  }
+}

@@ -1,0 +1,180 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Amounts;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.State;
+import io.swarm4j.store.VersionedNames;
+import io.swarm4j.store.internal.EntrySize;
+import io.swarm4j.store.internal.ScopePolicies;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses a request that makes managers store more than its scope's budget, or than their heap
+ * takes. The copies of secrets and configs that nodes keep for tasks count, too. Thread-safe.
+ */
+final class StoredBytes {
+  /** The budget under the restricted profile of a scope whose quota has none. */
+  private static final long DEFAULT_BUDGET = 32L << 20;
+
+  /** What a record takes beside its value. */
+  private static final int RECORD_OVERHEAD = 256;
+
+  /** A file in memory takes whole pages. */
+  private static final int PAGE = 4096;
+
+  private static final int MIN_CACHED = 8192;
+
+  private record Size(WeakReference<StoreObject> object, long bytes) {}
+
+  private final boolean restricted;
+  private final HeapGuard heap;
+
+  /** The sizes of large objects, which are not encoded again for each request. */
+  private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
+
+  StoredBytes(boolean restricted, HeapGuard heap) {
+    this.restricted = restricted;
+    this.heap = heap;
+  }
+
+  /**
+   * @param whole all scopes, with the changes
+   */
+  void check(State whole, List<Change> changes) {
+    Map<String, List<Change>> byScope = new LinkedHashMap<>();
+    for (Change change : changes) {
+      if (isCounted(change.latest()) && !isAlwaysAllowed(change)) {
+        byScope.computeIfAbsent(change.latest().scope(), any -> new ArrayList<>()).add(change);
+      }
+    }
+    byScope.forEach(
+        (name, own) -> {
+          if (own.stream().anyMatch(change -> change.after() != null)) {
+            heap.requireRoom(name);
+            Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
+            if (scope != null) {
+              check(whole, scope, own);
+            }
+          }
+        });
+  }
+
+  private static boolean isCounted(StoreObject object) {
+    return object instanceof Service
+        || object instanceof VersionedPayload
+        || object instanceof Network
+        || (object instanceof StoredRecord record && !record.isReserved());
+  }
+
+  /** Whoever is out of room can still remove, scale down, cancel, promote and abort. */
+  private static boolean isAlwaysAllowed(Change change) {
+    if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {
+      return now.value().size() == was.value().size();
+    }
+    if (!(change.before() instanceof Service was && change.after() instanceof Service now)) {
+      return false;
+    }
+    boolean aborts =
+        was.hold() != null
+            && now.hold() == null
+            && was.stable().spec().task().equals(now.spec().task());
+    return now.isRemoved()
+        || aborts
+        || RestrictedProfile.onlyShrinks(was.spec(), now.spec())
+        || (was.specVersion() == now.specVersion() && iteration(was) == iteration(now));
+  }
+
+  private static int iteration(Service service) {
+    return service.job() == null ? 0 : service.job().iteration();
+  }
+
+  private void check(State whole, Scope scope, List<Change> changes) {
+    boolean hasDefault = restricted && scope.featureLevel() >= ScopePolicies.LEVEL;
+    long budget =
+        scope.quota().limit(Resource.STORED_BYTES).orElse(hasDefault ? DEFAULT_BUDGET : -1);
+    if (budget < 0) {
+      return;
+    }
+    long growth = 0;
+    for (Change change : changes) {
+      growth += size(change.after()) + copies(whole, change.after());
+      growth -= size(change.before()) + copies(whole, change.before());
+    }
+    if (growth <= 0) {
+      return;
+    }
+    State own = whole.in(scope.name());
+    long stored = own.recordBytes() + (long) RECORD_OVERHEAD * own.recordCount();
+    long copies = 0;
+    for (List<? extends StoreObject> objects :
+        List.of(own.services(), own.networks(), own.secrets(), own.configs())) {
+      for (StoreObject object : objects) {
+        stored += size(object);
+        copies = QuotaAmounts.sum(copies, copies(whole, object));
+      }
+    }
+    long total = QuotaAmounts.sum(stored, copies);
+    Check.of("quota")
+        .that(
+            total <= budget,
+            "stored-bytes",
+            Amounts.bytes(total),
+            "at most "
+                + Amounts.bytes(budget)
+                + ", the budget of scope "
+                + scope.name()
+                + "; specs with their history, runs, secrets, configs and records would take "
+                + Amounts.bytes(stored)
+                + ", and the copies of secrets and configs for tasks "
+                + Amounts.bytes(copies)
+                + "; remove some, or ask for a larger quota")
+        .orThrow();
+  }
+
+  private long size(@Nullable StoreObject object) {
+    if (object == null) {
+      return 0;
+    } else if (object instanceof StoredRecord record) {
+      return (long) RECORD_OVERHEAD + record.value().size();
+    }
+    Size known = sizes.get(object.id());
+    if (known != null && known.object().refersTo(object)) {
+      return known.bytes();
+    }
+    long bytes = EntrySize.of(object);
+    if (bytes >= MIN_CACHED) {
+      sizes.values().removeIf(size -> size.object().refersTo(null));
+      sizes.put(object.id(), new Size(new WeakReference<>(object), bytes));
+    }
+    return bytes;
+  }
+
+  private static long copies(State whole, @Nullable StoreObject object) {
+    if (!(object instanceof Service service) || service.isRemoved()) {
+      return 0;
+    }
+    long each = 0;
+    for (PayloadReference reference : service.spec().task().container().payloads()) {
+      VersionedPayload payload = VersionedNames.payload(whole.in(service.scope()), reference);
+      each += payload == null ? 0 : Math.max(PAGE, payload.data().size());
+    }
+    return each == 0 ? 0 : QuotaAmounts.product(Math.max(1, Demand.tasks(whole, service)), each);
+  }
+}

@@ -1,0 +1,34 @@
+package io.swarm4j.internal.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class HeapGuardTest {
+  private final VirtualTime time = new VirtualTime(1);
+  private double live;
+  private double garbage;
+  private final HeapGuard guard = new HeapGuard(time, () -> live + garbage, () -> garbage = 0);
+
+  @Test
+  void garbageCausesNoRefusal() {
+    garbage = 0.95;
+    guard.requireRoom("acme");
+    assertThat(garbage).isZero();
+  }
+
+  @Test
+  void tenantsAreRefusedBeforeTheOperatorAndUntilThereIsRoom() {
+    live = 0.8;
+    guard.requireRoom("");
+    assertThatThrownBy(() -> guard.requireRoom("acme")).hasMessageContaining("nearly full");
+
+    live = 0.3;
+    garbage = 0.5;
+    time.advance(Duration.ofSeconds(11));
+    guard.requireRoom("acme");
+  }
+}

@@ -1,0 +1,62 @@
+package io.swarm4j.engine.internal.routes;
+
+
+import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.ScopePolicy;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the parts of a policy, such as {@code ports=80,8000-8999}. */
+final class PolicyText {
+  private PolicyText() {}
+
+  /** The same policy with some parts replaced; an empty value inherits that part. */
+  static ScopePolicy change(@Nullable ScopePolicy present, List<String> settings) {
+    ScopePolicy policy = Objects.requireNonNullElse(present, ScopePolicy.NONE);
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      String value = parts.length == 2 ? parts[1].strip() : "";
+      String[] values = value.isEmpty() ? new String[0] : value.split("\\s*,\\s*", -1);
+      policy =
+          switch (parts.length == 2 ? parts[0] : "") {
+            case "ports" -> policy.withPorts(values);
+            case "images" -> policy.withImages(values);
+            case "nodes" -> policy.withNodes(values);
+            case "constraints" -> policy.withConstraints(values);
+            case "local-data" -> policy.withLocalData(localData(value, setting));
+            default ->
+                throw invalid(
+                    setting, "PART=VALUE for one of ports, images, nodes, constraints, local-data");
+          };
+    }
+    return policy;
+  }
+
+  private static MovePolicy.@Nullable LocalData localData(String value, String setting) {
+    return switch (value) {
+      case "" -> null;
+      case "prefers" -> MovePolicy.LocalData.PREFERS;
+      case "requires" -> MovePolicy.LocalData.REQUIRES;
+      default -> throw invalid(setting, "prefers or requires");
+    };
+  }
+
+  private static ApiException invalid(String setting, String accepted) {
+    return new ApiException(400, "invalid policy '" + setting + "': give " + accepted);
+  }
+
+  /** A line for each part, as {@link #change} reads it. */
+  static String write(ScopePolicy policy) {
+    MovePolicy.LocalData data = policy.localData();
+    return String.join(
+        "\n",
+        "ports=" + String.join(",", policy.ports()),
+        "images=" + String.join(",", policy.images()),
+        "nodes=" + String.join(",", policy.nodes().stream().map(Object::toString).toList()),
+        "constraints=" + String.join(",", policy.constraints()),
+        "local-data=" + (data == null ? "" : data.name().toLowerCase(Locale.ROOT)));
+  }
+}

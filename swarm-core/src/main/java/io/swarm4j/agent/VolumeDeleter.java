@@ -1,0 +1,52 @@
+package io.swarm4j.agent;
+
+import io.swarm4j.agent.internal.VolumeDeletion;
+import io.swarm4j.time.Loop;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out each order to delete data once. For use on the agent's loop only. */
+final class VolumeDeleter {
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeDeleter.class);
+
+  private final Runtime runtime;
+  private final Loop loop;
+  private final Set<VolumeDeletion> running = new HashSet<>();
+  private final Set<VolumeDeletion> done = new LinkedHashSet<>();
+
+  VolumeDeleter(Runtime runtime, Loop loop) {
+    this.runtime = runtime;
+    this.loop = loop;
+  }
+
+  /** Takes the orders that the leader has not seen confirmed. One that failed is tried again. */
+  void handle(List<String> texts) {
+    List<VolumeDeletion> orders = texts.stream().map(VolumeDeletion::parse).toList();
+    done.retainAll(orders);
+    for (VolumeDeletion order : orders) {
+      if (!done.contains(order) && running.add(order)) {
+        runtime
+            .deleteVolumes(order.scope(), order.volume())
+            .whenComplete((none, failure) -> loop.execute(() -> ended(order, failure)));
+      }
+    }
+  }
+
+  private void ended(VolumeDeletion order, @Nullable Throwable failure) {
+    running.remove(order);
+    if (failure == null) {
+      done.add(order);
+    } else {
+      LOG.warn("{} failed, and is tried again: {}", order, failure.getMessage());
+    }
+  }
+
+  List<String> done() {
+    return done.stream().map(VolumeDeletion::text).toList();
+  }
+}
