@@ -48,7 +48,8 @@ final class SecretArgument {
             parts.length > 1 ? parts[1] : i + 1 < arguments.size() ? arguments.get(i + 1) : "";
         if (value.length() >= MIN_SECRET_LENGTH
             && !value.matches("--[a-z-]+(=.*)?|@(" + FILE_NAME + ")")) {
-          shown = shown.replace(value, Disclosure.HIDDEN);
+          String kind = value.startsWith("SWMTKN-") ? "SWMTKN-" : "";
+          shown = shown.replace(value, kind + Disclosure.HIDDEN);
         }
       }
     }
