@@ -186,6 +186,25 @@ class SilentEngineTest {
     assertThat(asked).isEqualTo("/v1.41/images/x/json?a=b");
   }
 
+  @Test
+  void aClientThatIsTooOldForTheEngineIsServedInTheEnginesOldestVersion() {
+    String versions = "{\"ApiVersion\":\"1.52\",\"MinAPIVersion\":\"1.44\"}";
+    start(
+        request ->
+            CompletableFuture.completedFuture(
+                Response.of(
+                    200,
+                    "text/plain",
+                    (request.path().equals("/version") ? versions : request.target())
+                        .getBytes(UTF_8))));
+    long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+    String asked = "";
+    while (!asked.startsWith("/v1.44/") && System.nanoTime() < end) { // once it has told its own
+      asked = new String(fixture.get("/v1.24/images/json").raw().body(), UTF_8);
+    }
+    assertThat(asked).isEqualTo("/v1.44/images/json");
+  }
+
   private static Response version() {
     return Response.of(200, "application/json", "{\"ApiVersion\":\"1.41\"}\n".getBytes(UTF_8));
   }

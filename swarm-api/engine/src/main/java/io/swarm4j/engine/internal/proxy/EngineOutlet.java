@@ -70,6 +70,7 @@ public final class EngineOutlet implements Outlet {
   public @Nullable Peer of(Request head) {
     try {
       originGuard.check(head);
+      engine.checkVersions();
       Request plain = ApiVersion.of(head) == null ? head : head.withoutFirstSegment();
       return plain.segments().isEmpty() || isOurs(plain) ? null : engine.peer();
     } catch (SwarmException refused) {

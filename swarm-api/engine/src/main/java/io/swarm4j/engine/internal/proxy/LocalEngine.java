@@ -64,6 +64,13 @@ public final class LocalEngine implements AutoCloseable {
   private Instant askAgain = Instant.MIN; // guarded by lock
 
   private volatile @Nullable ApiVersion version;
+  private volatile ApiVersion oldest = ApiVersion.OLDEST;
+
+  /**
+   * Whether the connection on which it told its versions is open, so that it is the same engine.
+   */
+  private volatile boolean current;
+
   private volatile @Nullable EngineRegistry registry; // written on the loop
 
   public LocalEngine(String name, Time time, EngineAddress address) {
@@ -104,8 +111,22 @@ public final class LocalEngine implements AutoCloseable {
    * first, and has a second to answer; ours while it says nothing.
    */
   public CompletionStage<ApiVersion> newest() {
-    ApiVersion theirs = version;
-    return theirs == null ? ask() : CompletableFuture.completedFuture(common(theirs));
+    return current ? CompletableFuture.completedFuture(newestHeard()) : ask();
+  }
+
+  /**
+   * Asks an engine that may have been replaced for its versions. Blocks then, for a second at most.
+   */
+  void checkVersions() {
+    if (!current && version != null) {
+      try {
+        ask().toCompletableFuture().get(versionLimit.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (ExecutionException | TimeoutException silent) {
+        LOG.debug("engine={} does not tell its versions", address, silent);
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+      }
+    }
   }
 
   /** The same without waiting for the engine: ours until it has been heard. */
@@ -130,8 +151,10 @@ public final class LocalEngine implements AutoCloseable {
       question = answer;
     }
     Timer letGo = loop.schedule(versionLimit, () -> answer.complete(newestHeard()));
-    read("/version")
-        .thenAccept(told -> version = ApiVersion.parse("v" + told.path("ApiVersion").asText()))
+    CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
+    client
+        .askAndWatch("/version", () -> closed.complete(null))
+        .thenAccept(told -> learn(Json.object(good(told)), closed))
         .whenComplete(
             (known, failure) -> {
               letGo.cancel();
@@ -142,6 +165,14 @@ public final class LocalEngine implements AutoCloseable {
               answer.complete(newestHeard());
             });
     return answer;
+  }
+
+  private void learn(ObjectNode told, CompletionStage<?> closed) {
+    ApiVersion theirOldest = ApiVersion.parse("v" + told.path("MinAPIVersion").asText());
+    oldest = theirOldest == null ? ApiVersion.OLDEST : theirOldest;
+    version = ApiVersion.parse("v" + told.path("ApiVersion").asText());
+    current = true;
+    closed.thenRun(() -> current = false);
   }
 
   /**
@@ -234,15 +265,18 @@ public final class LocalEngine implements AutoCloseable {
 
   /**
    * The same in a version that it knows: a client that asked before it had answered speaks a newer
-   * one from then on.
+   * one from then on, and the node offers older ones than some engines take.
    */
   String target(String asked) {
     int end = asked.indexOf('/', 1);
     ApiVersion version = end < 0 ? null : ApiVersion.parse(asked.substring(1, end));
-    ApiVersion known = newestHeard();
-    return version == null || version.compareTo(known) <= 0
-        ? asked
-        : "/v" + known + asked.substring(end);
+    if (version == null) {
+      return asked;
+    }
+    ApiVersion newest = newestHeard();
+    ApiVersion known = version.compareTo(newest) > 0 ? newest : version;
+    boolean raised = known.compareTo(oldest) < 0 && known.compareTo(ApiVersion.OLDEST) >= 0;
+    return "/v" + (raised ? oldest : known) + asked.substring(end);
   }
 
   /** Its events, for as long as the client listens. Fails if it tells none, or no more. */
