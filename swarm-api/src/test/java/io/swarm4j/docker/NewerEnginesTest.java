@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Engines of versions 28 and 29, which choose link-layer addresses at random, know a second
@@ -172,6 +173,20 @@ class NewerEnginesTest {
     engine.useNetwork();
 
     assertThat(provideNetwork()).isNull();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {44, 50})
+  void aCallThatAnUpgradedEngineRefusesForItsVersionIsRepeated(int oldest) {
+    engine = new RecordedEngine(dir, 41, 12);
+    try (EngineConnection connection =
+        EngineConnection.open(engine.address(), Duration.ofSeconds(30))) {
+      engine.upgrade(55, oldest);
+
+      assertThat(connection.calls().createNetworkCmd().withName("a").exec().getId()).isNotEmpty();
+      assertThat(engine.told().get("/networks/create").path("Name").asText()).isEqualTo("a");
+      assertThat(connection.speaks(1, 48)).isTrue();
+    }
   }
 
   @Test

@@ -48,8 +48,8 @@ final class RecordedEngine implements AutoCloseable {
     }
   }
 
-  private final int newest;
-  private final int oldest;
+  private volatile int newest;
+  private volatile int oldest;
   private final Path socket;
   private final HttpServer server;
   private final Map<String, JsonNode> told = new ConcurrentHashMap<>();
@@ -95,6 +95,12 @@ final class RecordedEngine implements AutoCloseable {
     events.thenAccept(sink -> sink.write((event + "\n").getBytes(UTF_8)));
   }
 
+  /** Becomes another version, without a word to its clients. */
+  void upgrade(int newNewest, int newOldest) {
+    newest = newNewest;
+    oldest = newOldest;
+  }
+
   /** Refuses to remove the network from now on. */
   void useNetwork() {
     networkInUse = true;
@@ -103,6 +109,9 @@ final class RecordedEngine implements AutoCloseable {
   private Response answer(Request request) {
     if (request.path().equals("/_ping")) {
       return Response.empty(200).withHeader("Api-Version", "1." + newest);
+    }
+    if (request.path().equals("/version")) {
+      return json(200, JSON.createObjectNode().put("MinAPIVersion", "1." + oldest));
     }
     int spoken = Integer.parseInt(request.segments().get(0).replace("v1.", ""));
     if (spoken < oldest) {

@@ -41,6 +41,7 @@ final class DockerContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(DockerContainer.class);
   private static final String DEFAULT_SIGNAL = "SIGTERM";
   private static final int KILLED = 137;
+  private static final int MAX_RECREATIONS = 2;
 
   private final DockerRuntime runtime;
   private final String name;
@@ -55,7 +56,8 @@ final class DockerContainer extends SteppedContainer {
   private volatile @Nullable String id;
   private volatile boolean abandoned;
   private volatile boolean creating;
-  private boolean startTried; // by one thread, at most once
+  private boolean startTried; // by one thread
+  private volatile boolean awaitsStart;
   private volatile @Nullable AutoCloseable pull;
   private volatile @Nullable InspectImageResponse image;
   private volatile @Nullable Ip address;
@@ -93,6 +95,7 @@ final class DockerContainer extends SteppedContainer {
     this.runtime = runtime;
     this.name = context.name();
     this.context = context;
+    this.awaitsStart = true;
     this.probes = new ContainerProbes(runtime, context, this::knownId, () -> address);
     exit().whenComplete((exit, failure) -> readable.complete(Optional.empty()));
     exit().whenComplete((exit, failure) -> forgetFilesIf(failure != null && id != null));
@@ -164,6 +167,9 @@ final class DockerContainer extends SteppedContainer {
       String made = runtime.retrying().get(() -> runtime.onEngine().create(task), () -> !abandoned);
       id = made;
       runtime.created(made, this);
+    } catch (RuntimeException failure) {
+      runtime.startFailures().failed(task.task().serviceId(), failure);
+      throw failure;
     } finally {
       if (id == null || abandoned) {
         runtime.cleanup().ended(task());
@@ -193,14 +199,23 @@ final class DockerContainer extends SteppedContainer {
     InspectContainerResponse found;
     try {
       RuntimeException refusal = runtime.retrying().get(this::startOnce).orElse(null);
+      for (int i = 0;
+          i < MAX_RECREATIONS && refusal != null && EngineFailures.isRemoved(refusal);
+          i++) {
+        recreate(refusal);
+        refusal = runtime.retrying().get(this::startOnce).orElse(null);
+      }
+      awaitsStart = false;
       found = inspected();
       if (refusal != null && isCreatedOnly(found)) {
         throw refusal;
       }
       readable.complete(Optional.of(found.getId())); // before the start there is nothing to follow
     } catch (RuntimeException failure) {
+      runtime.startFailures().failed(fresh().task().serviceId(), failure);
       throw runtime.ends().startFailed(failure, image);
     }
+    runtime.startFailures().reset();
     Integer pid = found.getState().getPid();
     if (pid != null && pid > 0) {
       TaskContext task = fresh();
@@ -213,6 +228,14 @@ final class DockerContainer extends SteppedContainer {
       LastUsage.follow(this, loop(), () -> !ended.get());
     }
     return status(found, fresh().service().task().container().exposedPorts());
+  }
+
+  /** A prune takes a container that waits for its start, and with it its networks and its image. */
+  private void recreate(RuntimeException refusal) throws InterruptedException {
+    LOG.info("task={} is prepared again: {}", name, EngineFailures.text(refusal));
+    runtime.forget(knownId());
+    startTried = false;
+    prepareNow(fresh()); // which removes what is left under its name
   }
 
   /**
@@ -403,13 +426,14 @@ final class DockerContainer extends SteppedContainer {
   /** What is asked for meanwhile is answered by one more look. */
   private void lookOnce() {
     int asked = looksAsked.get();
+    String sought = id;
     runtime
         .looks()
         .insist("a look at " + containerName(), this::lookNow, () -> !ended.get())
         .whenComplete(
             (found, failure) -> {
               if (failure != null && EngineFailures.isNotFound(failure)) {
-                runtime.work().execute(this::gone); // which deletes files
+                runtime.work().execute(() -> gone(sought)); // which deletes files
               } else if (failure != null) {
                 LOG.debug("task={} cannot be looked at", name, failure);
               }
@@ -441,9 +465,12 @@ final class DockerContainer extends SteppedContainer {
     }
   }
 
-  /** Another client has removed the container: how it ended is not known. */
-  void gone() {
-    if (ended.compareAndSet(false, true)) {
+  /**
+   * Another client has removed the container: how it ended is not known. One that has not started
+   * is made again by its start.
+   */
+  void gone(@Nullable String which) {
+    if (!awaitsStart && Objects.equals(which, id) && ended.compareAndSet(false, true)) {
       runtime.cleanup().ended(task());
       hasEnded(new Exit(137, false, "the container was removed from the engine"));
     }
@@ -459,7 +486,8 @@ final class DockerContainer extends SteppedContainer {
 
   @Override
   public Optional<AutoCloseable> followHealth(HealthCheck check, HealthListener listener) {
-    return DockerHealthChecks.isForEngine(check)
+    // Podman checks only with the timers of systemd, and knows no start interval.
+    return DockerHealthChecks.isForEngine(check) && !runtime.engine().isPodman()
         ? Optional.of(health.follow(listener))
         : Optional.empty();
   }

@@ -52,7 +52,7 @@ final class DockerHealthChecks {
     } else if (check.probe() instanceof Probe.Shell shell) {
       result.withTest(List.of(SHELL, shell.line()));
     } else {
-      return result.withTest(List.of(NONE));
+      return none();
     }
     return result
         .withInterval(nanos(check.interval()))
@@ -86,6 +86,11 @@ final class DockerHealthChecks {
         && inherited != null
         && inherited != 0
         && inherited < MIN_INTERVAL_NANOS;
+  }
+
+  /** What keeps the engine from checking, whatever the image says. */
+  static com.github.dockerjava.api.model.HealthCheck none() {
+    return new com.github.dockerjava.api.model.HealthCheck().withTest(List.of(NONE));
   }
 
   /** The check that an image brings along. */

@@ -22,7 +22,6 @@ import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -65,6 +64,7 @@ public final class DockerRuntime implements Runtime {
   private final AdmissionPolicy admission;
   private final Map<String, HealthCallback> callbacks;
   private final EngineDescription description;
+  private final StartFailures startFailures = new StartFailures();
   private final Loop loop;
   private final BlockingWork work;
   private final EngineWatch watch;
@@ -96,8 +96,16 @@ public final class DockerRuntime implements Runtime {
     this.networking = builder.networking.apply(engine);
     this.cleanup = new TaskCleanup(files, networking);
     this.admission = builder.admission;
+    LogRotation rotation = builder.logRotation;
     this.onEngine =
-        new EngineContainers(owner, engine, files, networking, builder.logDriver, builder.socket);
+        new EngineContainers(
+            owner,
+            engine,
+            files,
+            networking,
+            description::settings,
+            () -> logDriver(rotation),
+            builder.socket);
     this.callbacks = Map.copyOf(builder.callbacks);
     this.ends = new ContainerEnds(onEngine, images, () -> description.latest().platform());
     this.loop = builder.time.newLoop("swarm-docker-runtime");
@@ -111,6 +119,14 @@ public final class DockerRuntime implements Runtime {
     this.removalCalls = insistent(builder);
     this.removals = new ContainerRemovals(this::removeOnEngine, loop, builder.time.newChance());
     watch.start();
+  }
+
+  /** For tasks that name none: as this runtime was told, or else as the engine was, or bounded. */
+  private LogDriver logDriver(@Nullable LogRotation rotation) {
+    if (rotation == null && settings().hasOwnLogging()) {
+      return new LogDriver("", Map.of());
+    }
+    return Objects.requireNonNullElse(rotation, LogRotation.DEFAULT).driver(engine.isPodman());
   }
 
   private BackoffRetryQueue insistent(Builder builder) {
@@ -146,8 +162,8 @@ public final class DockerRuntime implements Runtime {
   @Override
   public NodeDescription describe() {
     String trouble =
-        Stream.of(signals, looks, removalCalls)
-            .map(BackoffRetryQueue::trouble)
+        Stream.of(
+                signals.trouble(), looks.trouble(), removalCalls.trouble(), startFailures.trouble())
             .filter(text -> !text.isEmpty())
             .collect(Collectors.joining("; "));
     return description.latest().withStuckRemovals(removals.stuck()).withTrouble(trouble);
@@ -236,7 +252,7 @@ public final class DockerRuntime implements Runtime {
       }
       switch (action) {
         case "start" -> {} // by this runtime
-        case "destroy" -> container.gone();
+        case "destroy" -> container.gone(id);
         case "die" -> container.died(EngineWatch.exitCode(event));
         default -> container.look();
       }
@@ -257,8 +273,13 @@ public final class DockerRuntime implements Runtime {
     }
 
     @Override
-    public void cameIntoReach() {
+    public void connected() {
       description.refresh();
+      startFailures.reset();
+    }
+
+    @Override
+    public void cameIntoReach() {
       Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, looks, removalCalls).forEach(BackoffRetryQueue::tryNow);
       removals.tryNow();
@@ -305,6 +326,14 @@ public final class DockerRuntime implements Runtime {
     return engine;
   }
 
+  EngineSettings settings() {
+    return description.settings();
+  }
+
+  StartFailures startFailures() {
+    return startFailures;
+  }
+
   EngineContainers onEngine() {
     return onEngine;
   }
@@ -338,6 +367,10 @@ public final class DockerRuntime implements Runtime {
 
   void created(String id, DockerContainer container) {
     byId.put(id, container);
+  }
+
+  void forget(String id) {
+    byId.remove(id);
   }
 
   void adopted(String id, DockerContainer container) {
@@ -422,7 +455,7 @@ public final class DockerRuntime implements Runtime {
         engine -> ContainerNetworking.bridge();
     private Duration answerLimit = Duration.ofSeconds(60);
     private Duration signsOfLife = Duration.ofSeconds(5);
-    private LogDriver logDriver = rotating(DEFAULT_LOG_FILE_BYTES, DEFAULT_LOG_FILES);
+    private @Nullable LogRotation logRotation;
     private @Nullable SwarmSocket socket;
 
     private Builder(Time time, String owner) {
@@ -501,7 +534,8 @@ public final class DockerRuntime implements Runtime {
     }
 
     /**
-     * How much output is kept per task whose spec names no log driver.
+     * How much output is kept per task whose spec names no log driver. Without this call, an
+     * engine's default log driver counts, unless it is the unbounded one of a fresh engine.
      *
      * @param fileBytes size from which on a new file is begun
      * @param count how many files are kept
@@ -511,17 +545,8 @@ public final class DockerRuntime implements Runtime {
           .that(fileBytes > 0, "fileBytes", fileBytes, "more than 0")
           .that(count >= 1, "count", count, "1 or more")
           .orThrow();
-      logDriver = rotating(fileBytes, count);
+      logRotation = new LogRotation(fileBytes, count);
       return this;
-    }
-
-    /** The engine's {@code local} driver: bounded, and the only one that keeps every byte. */
-    private static LogDriver rotating(long fileBytes, int count) {
-      Map<String, String> options = new LinkedHashMap<>();
-      options.put("max-size", Long.toString(fileBytes));
-      options.put("max-file", Integer.toString(count));
-      options.put("compress", Boolean.toString(count > 1 && fileBytes >= DEFAULT_LOG_FILE_BYTES));
-      return new LogDriver("local", options);
     }
 
     /**

@@ -31,16 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections to one Docker Engine, which speak the newest API version that both sides know: the
- * library does not negotiate it. Thread-safe; what it gives blocks.
+ * Connections to one Docker Engine, which speak an API version that both sides know. Thread-safe;
+ * what it gives blocks.
  */
 final class EngineConnection implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineConnection.class);
-
-  /** The first that has all options of mounts: an engine refuses them in older requests. */
-  private static final RemoteApiVersion NEWEST = RemoteApiVersion.create(1, 46);
-
-  private static final RemoteApiVersion OLDEST = RemoteApiVersion.create(1, 40);
 
   /**
    * What commands are begun with: the library looks for a login for the image that it is given
@@ -57,7 +52,7 @@ final class EngineConnection implements AutoCloseable {
 
   private final EngineAddress address;
   private final DefaultDockerClientConfig config;
-  private final RemoteApiVersion newest;
+  private final VersionNegotiation versions;
   private final DockerHttpClient http;
   private final DockerClient calls;
   private final DockerClient streams;
@@ -67,20 +62,20 @@ final class EngineConnection implements AutoCloseable {
   private EngineConnection(
       EngineAddress address,
       DefaultDockerClientConfig config,
-      RemoteApiVersion newest,
-      DockerHttpClient http,
-      DockerClient calls,
-      DockerClient streams,
+      VersionNegotiation versions,
+      DockerHttpClient plain,
       Duration limit) {
     this.address = address;
     this.config = config;
-    this.newest = newest;
-    this.http = http;
-    this.calls = calls;
-    this.streams = streams;
+    this.versions = versions;
+    this.http = versions.versioned(plain);
+    this.calls = DockerClientImpl.getInstance(config, http);
+    this.streams = DockerClientImpl.getInstance(config, versions.versioned(http(config, null)));
     this.limit = limit;
     // The library cannot close a request before its answer begins: this ends one that is given up.
-    this.pulls = DockerClientImpl.getInstance(config, http(config, limit.multipliedBy(10)));
+    this.pulls =
+        DockerClientImpl.getInstance(
+            config, versions.versioned(http(config, limit.multipliedBy(10))));
   }
 
   /**
@@ -90,31 +85,23 @@ final class EngineConnection implements AutoCloseable {
    * @throws UnavailableException if no engine answers there, or only one that is too old
    */
   static EngineConnection open(EngineAddress address, Duration limit) {
-    DockerClientConfig plain = config(address, RemoteApiVersion.unknown());
-    DockerHttpClient http = http(plain, limit);
+    DefaultDockerClientConfig config = config(address);
+    DockerHttpClient http = http(config, limit);
     try {
-      RemoteApiVersion newest = newest(http, address);
-      RemoteApiVersion version = newest.isGreater(NEWEST) ? NEWEST : newest;
-      DefaultDockerClientConfig config = config(address, version);
-      return new EngineConnection(
-          address,
-          config,
-          newest,
-          http,
-          DockerClientImpl.getInstance(config, http),
-          DockerClientImpl.getInstance(config, http(config, null)),
-          limit);
+      VersionNegotiation versions = new VersionNegotiation(address, http);
+      requireAnswer(versions, address);
+      return new EngineConnection(address, config, versions, http, limit);
     } catch (RuntimeException failure) {
       closeQuietly(http);
       throw failure;
     }
   }
 
-  /** The newest version that the engine speaks. */
-  private static RemoteApiVersion newest(DockerHttpClient http, EngineAddress address) {
-    String spoken;
+  private static void requireAnswer(VersionNegotiation versions, EngineAddress address) {
     try {
-      spoken = ping(http);
+      versions.ping();
+    } catch (UnavailableException tooOld) {
+      throw tooOld;
     } catch (RuntimeException failure) {
       throw new UnavailableException(
           "no Docker Engine answers at "
@@ -124,25 +111,13 @@ final class EngineConnection implements AutoCloseable {
               + "): start it, or name the right address",
           failure);
     }
-    RemoteApiVersion theirs = RemoteApiVersion.parseConfigWithDefault(spoken);
-    if (theirs == RemoteApiVersion.unknown() || !theirs.isGreaterOrEqual(OLDEST)) {
-      throw new UnavailableException(
-          "the engine at "
-              + address
-              + " speaks version '"
-              + spoken
-              + "' of the Engine API; "
-              + OLDEST.getVersion()
-              + " (Docker 19.03) or newer is needed");
-    }
-    return theirs;
   }
 
-  private static DefaultDockerClientConfig config(EngineAddress address, RemoteApiVersion version) {
+  private static DefaultDockerClientConfig config(EngineAddress address) {
     DefaultDockerClientConfig.Builder builder =
         DefaultDockerClientConfig.createDefaultConfigBuilder()
             .withDockerHost(address.uri().toString())
-            .withApiVersion(version)
+            .withApiVersion(RemoteApiVersion.unknown())
             .withDockerTlsVerify(address.certificates() != null);
     if (address.certificates() != null) {
       builder.withDockerCertPath(address.certificates().toString());
@@ -159,25 +134,18 @@ final class EngineConnection implements AutoCloseable {
     return (limit == null ? builder : builder.responseTimeout(limit)).build();
   }
 
-  /** Asks for a sign of life; the API version that the engine speaks. */
-  private static String ping(DockerHttpClient http) {
-    Request request = Request.builder().method(Request.Method.GET).path("/_ping").build();
-    try (Response response = http.execute(request)) {
-      if (response.getStatusCode() != 200) {
-        throw new IllegalStateException("it answers with status " + response.getStatusCode());
-      }
-      String spoken = response.getHeader("Api-Version");
-      return spoken == null ? "" : spoken;
-    }
-  }
-
   /**
    * Asks for a sign of life.
    *
    * @throws RuntimeException if there is none
    */
   void ping() {
-    ping(http);
+    versions.ping();
+  }
+
+  /** Whether it is Podman behind its Docker-compatible socket. */
+  boolean isPodman() {
+    return versions.isPodman();
   }
 
   /** How long an answer may take. */
@@ -191,12 +159,12 @@ final class EngineConnection implements AutoCloseable {
 
   /** Whether the engine knows a version of its API, be it newer than the one that is spoken. */
   boolean speaks(int major, int minor) {
-    return newest.isGreaterOrEqual(RemoteApiVersion.create(major, minor));
+    return versions.speaks(major, minor);
   }
 
   /** The version in paths, such as {@code v1.41}. */
   String version() {
-    return config.getApiVersion().asWebPathPart();
+    return versions.version();
   }
 
   /** The logins that the docker command line has stored on this machine. */
@@ -224,7 +192,7 @@ final class EngineConnection implements AutoCloseable {
   }
 
   private Answer ask(Request.Builder request, String path) {
-    try (Response response = http.execute(request.path("/" + version() + path).build())) {
+    try (Response response = http.execute(request.path(path).build())) {
       return new Answer(response.getStatusCode(), JSON.readTree(response.getBody()));
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
@@ -267,11 +235,7 @@ final class EngineConnection implements AutoCloseable {
     Request request =
         Request.builder()
             .method(Request.Method.POST)
-            .path(
-                "/"
-                    + version()
-                    + "/containers/create?name="
-                    + URLEncoder.encode(command.getName(), UTF_8))
+            .path("/containers/create?name=" + URLEncoder.encode(command.getName(), UTF_8))
             .putHeader("Content-Type", "application/json")
             .bodyBytes(body.toString().getBytes(UTF_8))
             .build();

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,7 +46,8 @@ final class EngineContainers {
   private final EngineConnection engine;
   private final TaskFiles files;
   private final ContainerNetworking networking;
-  private final LogDriver logDriver;
+  private final Supplier<EngineSettings> settings;
+  private final Supplier<LogDriver> logDriver;
   private final @Nullable SwarmSocket socket;
 
   EngineContainers(
@@ -53,12 +55,14 @@ final class EngineContainers {
       EngineConnection engine,
       TaskFiles files,
       ContainerNetworking networking,
-      LogDriver logDriver,
+      Supplier<EngineSettings> settings,
+      Supplier<LogDriver> logDriver,
       @Nullable SwarmSocket socket) {
     this.owner = owner;
     this.engine = engine;
     this.files = files;
     this.networking = networking;
+    this.settings = settings;
     this.logDriver = logDriver;
     this.socket = socket;
   }
@@ -103,13 +107,16 @@ final class EngineContainers {
     Network ofNode = NetworkLookup.ofNode(task.task(), task.service());
     Attachments networks =
         ofNode == null ? networking.attach(task) : networking.attachLocally(task, ofNode.name());
-    Map<String, Path> written = files.write(task, resolver(task, networks));
-    ContainerPlan plan = new ContainerPlan(owner, task, logDriver, networks, mounts, written);
+    Map<String, Path> written = files.write(task, resolver(task, networks), settings.get());
+    ContainerPlan plan = new ContainerPlan(owner, task, logDriver.get(), networks, mounts, written);
     String image = task.service().task().container().image();
     CreateContainerCmd command = plan.applyTo(engine.create(image));
     if (task.scope() != null) {
       DockerHealthChecks.keepMinimumInterval(
           command, engine.calls().inspectImageCmd(image).exec().getConfig());
+    }
+    if (engine.isPodman()) {
+      command.withHealthcheck(DockerHealthChecks.none()); // see DockerContainer.followHealth
     }
     // Newer engines take all networks at once, and ignore link-layer addresses that come later.
     int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;
@@ -144,7 +151,11 @@ final class EngineContainers {
         spec.mounts().stream().anyMatch(mount -> mount.target().equals(ResolverFile.PATH));
     return own || !files.isPossible()
         ? null
-        : ResolverFile.of(networks, spec.dns(), ResolvConf.settings()).orElse(null);
+        : ResolverFile.of(
+                networks,
+                spec.dns(),
+                settings.get().options().resolverSettings(ResolvConf.settings()))
+            .orElse(null);
   }
 
   /** What stays goes with the task, which finds it. */

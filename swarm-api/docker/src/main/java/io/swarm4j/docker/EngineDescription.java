@@ -21,6 +21,7 @@ final class EngineDescription {
   private final EngineConnection engine;
   private volatile NodeDescription latest;
   private volatile Identity identity = new Identity("", "");
+  private volatile EngineSettings settings = EngineSettings.DEFAULT;
 
   /**
    * What tells the engines of one machine apart, by whichever socket they are reached.
@@ -43,6 +44,10 @@ final class EngineDescription {
     return identity;
   }
 
+  EngineSettings settings() {
+    return settings;
+  }
+
   /** Asks anew. Blocks. */
   void refresh() {
     latest = ask();
@@ -62,6 +67,7 @@ final class EngineDescription {
               info.path("message").asText("")));
     }
     identity = new Identity(info.path("ID").asText(""), info.path("DockerRootDir").asText(""));
+    settings = EngineSettings.of(info, engine.address());
     return new NodeDescription(
             info.path("Name").asText(""),
             new Platform(
@@ -100,12 +106,15 @@ final class EngineDescription {
     return labels;
   }
 
-  private static List<Plugin> plugins(JsonNode byType) {
+  private List<Plugin> plugins(JsonNode byType) {
     Set<String> types = new TreeSet<>();
     byType.fieldNames().forEachRemaining(types::add);
     List<Plugin> plugins = new ArrayList<>();
     for (String type : types) {
       byType.get(type).forEach(name -> plugins.add(new Plugin(type, name.asText())));
+    }
+    if (engine.isPodman()) {
+      plugins.add(new Plugin("Network", "overlay")); // which the swarm makes of its bridges
     }
     return plugins;
   }

@@ -20,6 +20,9 @@ final class EngineFailures {
   /** docker-java writes the status with the digits of the default locale. */
   private static final Pattern STATUS = Pattern.compile("^Status \\p{Nd}+: ");
 
+  private static final Pattern REMOVED =
+      Pattern.compile("marked for removal|network (\\S+ )?not found");
+
   private static final int NOT_IMPLEMENTED = 501;
 
   private EngineFailures() {}
@@ -63,6 +66,11 @@ final class EngineFailures {
 
   static boolean isNotFound(Throwable failure) {
     return failure instanceof NotFoundException;
+  }
+
+  /** Whether a start was refused because the container or one of its networks has been removed. */
+  static boolean isRemoved(Throwable failure) {
+    return isNotFound(failure) || REMOVED.matcher(text(failure)).find();
   }
 
   /** The engine's own words, without the frame around them. */

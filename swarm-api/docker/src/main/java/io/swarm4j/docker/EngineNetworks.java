@@ -1,5 +1,9 @@
 package io.swarm4j.docker;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Container;
 import com.github.dockerjava.api.model.Network;
@@ -38,12 +42,14 @@ final class EngineNetworks {
    * Makes a network, unless it is there.
    *
    * @return whether it was made
-   * @throws com.github.dockerjava.api.exception.DockerException if the engine refuses
+   * @throws DockerException if the engine refuses
    */
   boolean provide(String name, Overlay overlay, int mtu) {
     Map<String, String> options = options(overlay, mtu);
     boolean missing = !isThere(name, overlay, options);
-    if (missing) {
+    if (missing && engine.isPodman()) {
+      createOnPodman(name, overlay, mtu);
+    } else if (missing) {
       create(name, overlay, options);
     }
     return missing;
@@ -106,23 +112,51 @@ final class EngineNetworks {
   }
 
   private void create(String name, Overlay overlay, Map<String, String> options) {
-    List<Ipam.Config> ranges = new ArrayList<>();
-    ranges.add(range(overlay.subnet(), overlay.address()));
-    Subnet ipv6 = overlay.ipv6();
-    if (ipv6 != null) {
-      ranges.add(range(ipv6, ipv6.address()));
-    }
     engine
         .calls()
         .createNetworkCmd()
         .withName(name)
         .withDriver("bridge")
         .withInternal(overlay.internal())
-        .withEnableIpv6(ipv6 != null)
-        .withIpam(new Ipam().withConfig(ranges))
+        .withEnableIpv6(overlay.ipv6() != null)
+        .withIpam(new Ipam().withConfig(ranges(overlay)))
         .withOptions(options)
         .withLabels(Map.of(KernelDocker.NETWORK_LABEL, "network"))
         .exec();
+  }
+
+  /**
+   * Only Podman's own route makes a network on a bridge that exists, and without a name server of
+   * its own at the address of the swarm's.
+   */
+  private void createOnPodman(String name, Overlay overlay, int mtu) {
+    ObjectNode network = JsonNodeFactory.instance.objectNode();
+    network
+        .put("name", name)
+        .put("driver", "bridge")
+        .put("network_interface", overlay.bridge())
+        .put("internal", overlay.internal())
+        .put("dns_enabled", false);
+    network.putObject("options").put("mode", "unmanaged").put("mtu", Integer.toString(mtu));
+    network.putObject("labels").put(KernelDocker.NETWORK_LABEL, "network");
+    ArrayNode subnets = network.putArray("subnets");
+    for (Ipam.Config range : ranges(overlay)) {
+      subnets.addObject().put("subnet", range.getSubnet()).put("gateway", range.getGateway());
+    }
+    EngineConnection.Answer answer = engine.post("/libpod/networks/create", network);
+    if (answer.status() != 200) {
+      throw new DockerException(answer.json().toString(), answer.status());
+    }
+  }
+
+  private static List<Ipam.Config> ranges(Overlay overlay) {
+    List<Ipam.Config> ranges = new ArrayList<>();
+    ranges.add(range(overlay.subnet(), overlay.address()));
+    Subnet ipv6 = overlay.ipv6();
+    if (ipv6 != null) {
+      ranges.add(range(ipv6, ipv6.address()));
+    }
+    return ranges;
   }
 
   /**
@@ -160,7 +194,7 @@ final class EngineNetworks {
       }
       Map<String, String> has = Objects.requireNonNullElse(present.getOptions(), Map.of());
       boolean current =
-          has.entrySet().containsAll(options.entrySet())
+          (engine.isPodman() || has.entrySet().containsAll(options.entrySet()))
               && Boolean.TRUE.equals(present.getInternal()) == overlay.internal();
       if (current) {
         return true;

@@ -53,6 +53,13 @@ final class EngineWatch implements AutoCloseable {
     default void networkEvent(Event event) {}
 
     /**
+     * The engine answers, and may be another than before; comes before waiting calls continue.
+     *
+     * @throws RuntimeException if it is unreachable again
+     */
+    default void connected() {}
+
+    /**
      * The engine is in reach, for the first time or again: what happened meanwhile is not told.
      *
      * @throws RuntimeException if it is unreachable again
@@ -214,6 +221,7 @@ final class EngineWatch implements AutoCloseable {
   private void inReach() {
     try {
       engine.ping();
+      listener.connected();
       lock.lock();
       try {
         if (outage != null) {

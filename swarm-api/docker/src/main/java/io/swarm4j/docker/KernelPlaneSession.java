@@ -21,7 +21,6 @@ import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.network.dns.AddressHolders;
 import io.swarm4j.network.dns.Discovery;
 import io.swarm4j.network.dns.DnsServer;
-import io.swarm4j.network.dns.ResolvConf;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
@@ -29,7 +28,9 @@ import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +91,19 @@ final class KernelPlaneSession {
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
     survey = time.newLoop(name + "-routes");
     watchRoutes(namespace);
+    if (runtime.engine().isPodman()) {
+      runtime.work().execute(this::enableForwarding);
+    }
+  }
+
+  /** Docker does that at its start, Podman only for a container on a bridge of its own. */
+  private void enableForwarding() {
+    enter.run();
+    try {
+      Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1");
+    } catch (IOException refused) {
+      LOG.warn("published ports need net.ipv4.ip_forward=1, which cannot be set", refused);
+    }
   }
 
   DockerRuntime runtime() {
@@ -163,7 +177,7 @@ final class KernelPlaneSession {
         new KernelNode(id, plane, loop, start, overlays -> names().listenOn(overlays));
     DnsServer server =
         DnsServer.builder(path.wanted().toString(), new Discovery(states), holders, Chance.secure())
-            .upstreams(ResolvConf::nameServers)
+            .upstreams(() -> runtime.settings().options().nameServers())
             .askers(new DnsClients(id, states, made))
             .onThread(enter)
             .build();

@@ -90,7 +90,7 @@ final class TaskFiles {
    * @return what to mount, by its path inside the task
    * @throws TaskFailure if they cannot be handed to the engine without reaching a disk
    */
-  Map<String, Path> write(TaskContext context, @Nullable String resolver) {
+  Map<String, Path> write(TaskContext context, @Nullable String resolver, EngineSettings settings) {
     Map<String, Path> mounts = new LinkedHashMap<>();
     if (context.files().isEmpty() && resolver == null) {
       return mounts;
@@ -108,13 +108,14 @@ final class TaskFiles {
       Folders.createPrivate(folder);
       for (TaskFile file : context.files()) {
         Path source = source(folder, file);
-        Folders.write(source, file.content().bytes(), file.target());
+        Folders.write(source, file.content().bytes(), settings.onMachine(file.target()));
         mounts.put(file.path(), source);
       }
       if (resolver != null && !mounts.containsKey(ResolverFile.PATH)) {
         FileTarget target = new FileTarget(ResolverFile.PATH, "0", "0", 0644);
         Path source = folder.resolve("resolv.conf");
-        Folders.write(source, resolver.getBytes(StandardCharsets.UTF_8), target);
+        Folders.write(
+            source, resolver.getBytes(StandardCharsets.UTF_8), settings.onMachine(target));
         mounts.put(ResolverFile.PATH, source);
       }
       return mounts;

@@ -1,0 +1,148 @@
+package io.swarm4j.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.network.dns.ResolvConf;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The options of a Docker Engine that its API does not tell. They are read from the arguments and
+ * the {@code daemon.json} of its process.
+ *
+ * @param hasLogOptions whether its default log driver was given options
+ */
+record DaemonOptions(
+    List<String> dns, List<String> dnsSearch, List<String> dnsOptions, boolean hasLogOptions) {
+  static final DaemonOptions NONE = new DaemonOptions(List.of(), List.of(), List.of(), false);
+
+  private static final Logger LOG = LoggerFactory.getLogger(DaemonOptions.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /**
+   * Of the engine that has a data directory; none if its process cannot be seen. Blocks.
+   *
+   * @param processes where the kernel lists them
+   */
+  static DaemonOptions find(Path processes, Path dataRoot) {
+    Path database = dataRoot.resolve("volumes").resolve("metadata.db"); // which it keeps open
+    if (!Files.exists(database)) {
+      return NONE;
+    }
+    try (DirectoryStream<Path> all = Files.newDirectoryStream(processes, "[0-9]*")) {
+      for (Path process : all) {
+        if (isEngineWith(process, database)) {
+          return read(process);
+        }
+      }
+    } catch (IOException | DirectoryIteratorException unreadable) {
+      LOG.warn("tasks go without the engine's dns and log-opts: {}", unreadable.toString());
+    }
+    return NONE;
+  }
+
+  private static boolean isEngineWith(Path process, Path file) {
+    try {
+      if (!text(process.resolve("comm")).startsWith("dockerd")) {
+        return false;
+      }
+      try (DirectoryStream<Path> open = Files.newDirectoryStream(process.resolve("fd"))) {
+        for (Path descriptor : open) {
+          if (leadsTo(descriptor, file)) {
+            return true;
+          }
+        }
+      }
+    } catch (IOException | DirectoryIteratorException ended) {
+      LOG.trace("{} has ended, or is another user's", process, ended);
+    }
+    return false;
+  }
+
+  private static boolean leadsTo(Path descriptor, Path file) {
+    try {
+      return Files.readSymbolicLink(descriptor).endsWith(file.getFileName())
+          && Files.isSameFile(descriptor, file);
+    } catch (IOException closed) {
+      return false;
+    }
+  }
+
+  private static DaemonOptions read(Path process) throws IOException {
+    List<String> arguments = List.of(text(process.resolve("cmdline")).split("\0"));
+    String name =
+        values(arguments, "--config-file").stream().findFirst().orElse("/etc/docker/daemon.json");
+    Path file =
+        name.startsWith("/") ? Path.of(process + "/root" + name) : process.resolve("cwd/" + name);
+    JsonNode config = Files.exists(file) ? JSON.readTree(text(file)) : MissingNode.getInstance();
+    return new DaemonOptions(
+        option(arguments, "--dns", config.path("dns")),
+        option(arguments, "--dns-search", config.path("dns-search")),
+        option(arguments, "--dns-opt", config.path("dns-opts")),
+        !values(arguments, "--log-opt").isEmpty() || !config.path("log-opts").isEmpty());
+  }
+
+  private static String text(Path file) throws IOException {
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  private static List<String> option(List<String> arguments, String flag, JsonNode inFile) {
+    List<String> values = values(arguments, flag);
+    inFile.forEach(value -> values.add(value.asText()));
+    return List.copyOf(values);
+  }
+
+  private static List<String> values(List<String> arguments, String flag) {
+    List<String> values = new ArrayList<>();
+    for (int i = 0; i < arguments.size(); i++) {
+      if (arguments.get(i).startsWith(flag + "=")) {
+        values.add(arguments.get(i).substring(flag.length() + 1));
+      } else if (arguments.get(i).equals(flag) && i + 1 < arguments.size()) {
+        values.add(arguments.get(i + 1));
+      }
+    }
+    return values;
+  }
+
+  /** The name servers that the engine's containers ask: its own, or else the machine's. */
+  List<InetSocketAddress> nameServers() {
+    List<InetSocketAddress> servers = new ArrayList<>();
+    for (String address :
+        dns.stream().flatMap(list -> List.of(list.split(",")).stream()).toList()) {
+      try {
+        servers.add(new InetSocketAddress(Ip.parse(address).toInetAddress(), ResolvConf.PORT));
+      } catch (InvalidSpecException scoped) {
+        LOG.trace("the name server {} is link-local", address, scoped);
+      }
+    }
+    return servers.isEmpty() ? ResolvConf.nameServers() : servers;
+  }
+
+  /** The machine's lines of domains and options, with the engine's in their place. */
+  List<String> resolverSettings(List<String> machine) {
+    List<String> lines = new ArrayList<>(machine);
+    if (!dnsSearch.isEmpty()) {
+      lines.removeIf(line -> !line.startsWith(ResolvConf.OPTIONS));
+      if (!dnsSearch.equals(List.of("."))) {
+        lines.add("search " + String.join(" ", dnsSearch));
+      }
+    }
+    if (!dnsOptions.isEmpty()) {
+      lines.removeIf(line -> line.startsWith(ResolvConf.OPTIONS));
+      lines.add(ResolvConf.OPTIONS + " " + String.join(" ", dnsOptions));
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,129 @@
+package io.swarm4j.docker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.github.dockerjava.core.RemoteApiVersion;
+import com.github.dockerjava.transport.DockerHttpClient;
+import com.github.dockerjava.transport.DockerHttpClient.Request;
+import com.github.dockerjava.transport.DockerHttpClient.Response;
+import io.swarm4j.model.UnavailableException;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps requests in an API version that the engine takes, also when it is replaced by another: the
+ * library does not negotiate. Thread-safe; blocks.
+ */
+final class VersionNegotiation {
+  private static final Logger LOG = LoggerFactory.getLogger(VersionNegotiation.class);
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** The first that has all options of mounts: an engine refuses them in older requests. */
+  private static final RemoteApiVersion PREFERRED = RemoteApiVersion.create(1, 46);
+
+  private static final RemoteApiVersion OLDEST = RemoteApiVersion.create(1, 40);
+
+  /** Podman's own routes have versions of their own. */
+  private static final String LIBPOD = "v4.0.0";
+
+  private final EngineAddress address;
+  private final DockerHttpClient http;
+
+  private volatile RemoteApiVersion theirNewest = OLDEST;
+  private volatile RemoteApiVersion theirOldest = OLDEST;
+  private volatile boolean podman;
+
+  VersionNegotiation(EngineAddress address, DockerHttpClient http) {
+    this.address = address;
+    this.http = http;
+  }
+
+  /**
+   * Asks for a sign of life, which tells the engine's newest version.
+   *
+   * @throws UnavailableException if that is too old
+   * @throws RuntimeException if there is no answer
+   */
+  void ping() {
+    try (Response response = http.execute(get("/_ping"))) {
+      if (response.getStatusCode() != 200) {
+        throw new IllegalStateException("it answers with status " + response.getStatusCode());
+      }
+      String spoken = response.getHeader("Api-Version");
+      RemoteApiVersion newest = RemoteApiVersion.parseConfigWithDefault(spoken);
+      if (newest == RemoteApiVersion.unknown() || !newest.isGreaterOrEqual(OLDEST)) {
+        throw new UnavailableException(
+            "the engine at "
+                + address
+                + " speaks version '"
+                + (spoken == null ? "" : spoken)
+                + "' of the Engine API; "
+                + OLDEST.getVersion()
+                + " (Docker 19.03) or newer is needed");
+      }
+      theirNewest = newest;
+      podman = response.getHeader("Libpod-Api-Version") != null;
+    }
+  }
+
+  boolean isPodman() {
+    return podman;
+  }
+
+  /** Whether the engine knows a version of its API, be it newer than the one that is spoken. */
+  boolean speaks(int major, int minor) {
+    return theirNewest.isGreaterOrEqual(RemoteApiVersion.create(major, minor));
+  }
+
+  /** The version in paths, such as {@code v1.41}. */
+  String version() {
+    RemoteApiVersion oldest = theirOldest;
+    RemoteApiVersion newest = theirNewest;
+    RemoteApiVersion wanted = oldest.isGreater(PREFERRED) ? oldest : PREFERRED;
+    return (wanted.isGreater(newest) ? newest : wanted).asWebPathPart();
+  }
+
+  /** A client that puts the version before each path, and repeats what was refused for it. */
+  DockerHttpClient versioned(DockerHttpClient plain) {
+    return new DockerHttpClient() {
+      @Override
+      public Response execute(Request request) {
+        String tried = version();
+        Response response = plain.execute(in(tried, request));
+        if (response.getStatusCode() != 400 || renegotiate().equals(tried)) {
+          return response;
+        }
+        response.close();
+        return plain.execute(in(version(), request));
+      }
+
+      @Override
+      public void close() throws IOException {
+        plain.close();
+      }
+    };
+  }
+
+  private String renegotiate() {
+    try {
+      ping();
+      try (Response response = http.execute(get("/version"))) {
+        JsonNode oldest = JSON.readTree(response.getBody()).path("MinAPIVersion");
+        theirOldest = oldest.isTextual() ? RemoteApiVersion.parseConfig(oldest.asText()) : OLDEST;
+      }
+    } catch (IOException | RuntimeException failure) {
+      LOG.debug("engine={} does not tell its versions", address, failure);
+    }
+    return version();
+  }
+
+  private static Request in(String version, Request request) {
+    String prefix = request.path().startsWith("/libpod/") ? LIBPOD : version;
+    return Request.builder().from(request).path("/" + prefix + request.path()).build();
+  }
+
+  private static Request get(String path) {
+    return Request.builder().method(Request.Method.GET).path(path).build();
+  }
+}
