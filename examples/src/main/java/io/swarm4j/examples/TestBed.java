@@ -43,7 +43,8 @@ public final class TestBed implements AutoCloseable {
     String id = "";
     Subnet addresses = Subnet.parse("10.164.0.0/16");
     List<Host> made = new ArrayList<>();
-    for (String line : run("up", "--hosts", Integer.toString(hosts), "--owner", owner)) {
+    for (String line :
+        run("up", "--routed", "--hosts", Integer.toString(hosts), "--owner", owner)) {
       String[] words = line.split("\t");
       if (words[0].equals("bed")) {
         id = words[1];

@@ -207,7 +207,7 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
       String owner = Long.toString(ProcessHandle.current().pid());
       List<String> command =
           new ArrayList<>(
-              List.of(script(), "up", "--owner", owner, "--hosts", Integer.toString(count), "--"));
+              List.of(script(), "up", "--routed", "--owner", owner, "--hosts", "" + count, "--"));
       command.addAll(arguments);
       String id = "";
       String addresses = "";

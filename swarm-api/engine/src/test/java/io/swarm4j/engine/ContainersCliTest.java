@@ -110,7 +110,8 @@ class ContainersCliTest {
                 .ok())
         .isEqualTo("running started running");
     assertThat(docker.run("inspect", task).ok()).contains("\"ContainerID\"").contains("\"PID\"");
-    assertThat(docker.run("inspect", "nosuch").err()).contains("No such object: nosuch");
+    assertThat(docker.run("inspect", "nosuch").err())
+        .containsIgnoringCase("No such object: nosuch");
   }
 
   @ParameterizedTest

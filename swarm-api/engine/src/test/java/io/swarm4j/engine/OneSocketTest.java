@@ -132,7 +132,11 @@ class OneSocketTest {
       DockerCli docker = cli(program);
       assertThat(docker.run("version").ok()).contains("Swarm4J").contains("containerd");
       assertThat(docker.run("info").ok())
-          .contains("Swarm: active", "Name: m1", "Storage Driver: overlay2", "Is Manager: true");
+          .contains(
+              "Swarm: active",
+              "Name: m1",
+              "Storage Driver: " + HOSTS.host(0).docker("info", "-f", "{{.Driver}}"),
+              "Is Manager: true");
       assertThat(docker.run("run", "--rm", "swarm4j/base", "echo", "from a container").ok())
           .isEqualTo("from a container");
       String text = "line of input\n".repeat(50_000);
@@ -160,7 +164,7 @@ class OneSocketTest {
         .doesNotContain(id);
     assertThat(docker("logs", id).out()).isEqualTo("hello\n");
     assertThat(docker("inspect", id, "--format", "{{.State.Status}} {{.GraphDriver.Name}}").ok())
-        .isEqualTo("running overlay2");
+        .isEqualTo("running " + HOSTS.host(0).docker("info", "-f", "{{.Driver}}"));
     assertThat(docker("top", id).ok()).contains("sleep 1000");
     assertThat(docker("stats", "--no-stream", "--format", "{{.Container}} {{.PIDs}}", id).ok())
         .startsWith(id.substring(0, 12));
