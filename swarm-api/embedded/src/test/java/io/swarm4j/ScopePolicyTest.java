@@ -151,6 +151,6 @@ class ScopePolicyTest {
     acme.services().create(WEB.withSecret("key").withReplicas(2));
 
     assertThatThrownBy(() -> acme.services().scale("web", 100))
-        .hasMessageContainingAll("32 MiB", "copies");
+        .hasMessageContainingAll("16 MiB", "copies");
   }
 }

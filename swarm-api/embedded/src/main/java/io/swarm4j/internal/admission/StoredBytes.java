@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StoredBytes {
   /** The budget under the restricted profile of a scope whose quota has none. */
-  private static final long DEFAULT_BUDGET = 32L << 20;
+  private static final long DEFAULT_BUDGET = 16L << 20;
 
   /** What a record takes beside its value. */
   private static final int RECORD_OVERHEAD = 256;
