@@ -76,42 +76,6 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /**
-   * Sends a GET, and keeps its connection open: a peer that restarts closes it.
-   *
-   * @param closed run once the connection has ended
-   */
-  public CompletionStage<Response.Whole> askAndWatch(String target, Runnable closed) {
-    CompletableFuture<Response.Whole> answer = new CompletableFuture<>();
-    ReadTimeoutHandler timeout = new ReadTimeoutHandler(ANSWER_SECONDS, TimeUnit.SECONDS);
-    send(
-        "GET",
-        target,
-        Map.of("Connection", "keep-alive"),
-        new byte[0],
-        answer,
-        timeout,
-        new HttpClientCodec(),
-        new HttpObjectAggregator(MOST_BYTES),
-        new Collector(peer, answer) {
-          @Override
-          void answered(ChannelHandlerContext context, int status) {
-            if (status == 200) {
-              context.pipeline().remove(timeout);
-            } else {
-              context.close();
-            }
-          }
-
-          @Override
-          public void channelInactive(ChannelHandlerContext context) {
-            closed.run();
-            super.channelInactive(context);
-          }
-        });
-    return answer;
-  }
-
-  /**
    * Sends a GET, and the lines of what is answered on to a client for as long as they come: each as
    * a whole, so that others may write lines to it, too.
    *
@@ -177,7 +141,7 @@ public final class PeerClient implements AutoCloseable {
   }
 
   /** Takes one answer as a whole. */
-  private static class Collector extends SimpleChannelInboundHandler<FullHttpResponse> {
+  private static final class Collector extends SimpleChannelInboundHandler<FullHttpResponse> {
     private final Peer peer;
     private final CompletableFuture<Response.Whole> answer;
 
@@ -194,10 +158,6 @@ public final class PeerClient implements AutoCloseable {
               response.status().code(),
               Map.of("Content-Type", type),
               ByteBufUtil.getBytes(response.content())));
-      answered(context, response.status().code());
-    }
-
-    void answered(ChannelHandlerContext context, int status) {
       context.close();
     }
 

@@ -58,6 +58,7 @@ public final class LocalEngine implements AutoCloseable {
   private final Duration versionLimit;
   private final Peer peer;
   private final PeerClient client;
+  private final RestartWatch restarts;
 
   private final Object lock = new Object();
   private @Nullable CompletableFuture<ApiVersion> question; // guarded by lock
@@ -66,9 +67,7 @@ public final class LocalEngine implements AutoCloseable {
   private volatile @Nullable ApiVersion version;
   private volatile ApiVersion oldest = ApiVersion.OLDEST;
 
-  /**
-   * Whether the connection on which it told its versions is open, so that it is the same engine.
-   */
+  /** Whether the engine is still the one that has told its versions. */
   private volatile boolean current;
 
   private volatile @Nullable EngineRegistry registry; // written on the loop
@@ -89,6 +88,7 @@ public final class LocalEngine implements AutoCloseable {
     peer = new Peer(socket(address.uri()), tls(address.tls()));
     client = new PeerClient(name, time, peer);
     loop = time.newLoop(name + "-peer-version");
+    restarts = new RestartWatch(peer.address(), loop, time.newThreads(name + "-peer-watch"));
     newest();
   }
 
@@ -151,10 +151,9 @@ public final class LocalEngine implements AutoCloseable {
       question = answer;
     }
     Timer letGo = loop.schedule(versionLimit, () -> answer.complete(newestHeard()));
-    CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
-    client
-        .askAndWatch("/version", () -> closed.complete(null))
-        .thenAccept(told -> learn(Json.object(good(told)), closed))
+    CompletionStage<?> restart = restarts.next();
+    read("/version")
+        .thenAccept(told -> learn(told, restart))
         .whenComplete(
             (known, failure) -> {
               letGo.cancel();
@@ -167,12 +166,12 @@ public final class LocalEngine implements AutoCloseable {
     return answer;
   }
 
-  private void learn(ObjectNode told, CompletionStage<?> closed) {
+  private void learn(ObjectNode told, CompletionStage<?> restart) {
     ApiVersion theirOldest = ApiVersion.parse("v" + told.path("MinAPIVersion").asText());
     oldest = theirOldest == null ? ApiVersion.OLDEST : theirOldest;
     version = ApiVersion.parse("v" + told.path("ApiVersion").asText());
     current = true;
-    closed.thenRun(() -> current = false);
+    restart.thenRun(() -> current = false);
   }
 
   /**
@@ -304,6 +303,7 @@ public final class LocalEngine implements AutoCloseable {
 
   @Override
   public void close() {
+    restarts.close();
     client.close();
     loop.close();
     Closeables.quietly(registry);
