@@ -164,11 +164,13 @@ final class DataDirectory implements AutoCloseable {
     List<TaskCgroup> groups = new ArrayList<>();
     Set<Long> members = new HashSet<>();
     Set<Long> leaders = new HashSet<>();
+    Set<String> limits = new HashSet<>();
     for (Path folder : entries(root.resolve("tasks"), except)) {
       TaskRecord left = TaskRecord.read(folder);
       TaskCgroup group = new TaskCgroup(left.cgroups());
       groups.add(group);
       members.addAll(group.pids());
+      limits.add(LimitMark.of(identity + "." + folder.getFileName()));
       if (left.isAlive()) {
         leaders.add(left.pid());
       }
@@ -178,7 +180,8 @@ final class DataDirectory implements AutoCloseable {
             members.contains(process.pid())
                 || leaders.contains(process.pid())
                 || leaders.contains(process.session())
-                || isOurs(process, except));
+                || limits.contains(process.limit())
+|| isOurs(process, except));
     groups.forEach(TaskCgroup::remove);
     for (Path folder : entries(memory, except)) {
       Folders.delete(folder);

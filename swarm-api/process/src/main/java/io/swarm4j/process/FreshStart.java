@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The words in front of a command that let it begin as in a container: in a session of its own, and
- * ignoring no signal.
+ * The words in front of a command that let it begin as in a container: in a session of its own,
+ * with its {@link LimitMark}, and ignoring no signal.
  *
  * <p>A process that is started under {@code nohup}, in the background of a shell script or by some
  * init systems ignores signals, and all that it starts does so, too. Neither the JDK nor a POSIX
@@ -34,13 +34,16 @@ final class FreshStart {
       List.of("/usr/bin/setsid", "/bin/setsid").stream()
           .anyMatch(file -> Files.isExecutable(Path.of(file)));
 
+  private final LimitMark limitMark = new LimitMark();
   private @Nullable List<String> reset;
 
-  List<String> words() {
+  /** For a process of the task with that mark. */
+  List<String> words(String mark) {
     List<String> words = new ArrayList<>();
     if (ProcFs.ignoresSignals()) {
       words.addAll(reset());
     }
+    words.addAll(limitMark.words(mark));
     if (setsid) {
       words.add("setsid");
     }

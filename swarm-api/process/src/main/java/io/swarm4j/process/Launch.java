@@ -36,6 +36,7 @@ final class Launch {
   private final TaskFolder folder;
   private final Optional<TaskCgroup> cgroup;
   private final FreshStart freshStart;
+  private final String mark;
   private final TaskExtension extension;
   private final KnownPorts ports;
   private final Map<String, String> env;
@@ -56,16 +57,17 @@ final class Launch {
     this.folder = folder;
     this.cgroup = cgroup;
     this.freshStart = freshStart;
+    this.mark = mark;
     this.ports = new KnownPorts(context, image, extension != TaskExtension.NONE);
     this.extension = extension;
-    this.env = environment(mark);
+    this.env = environment();
   }
 
   private ContainerSpec spec() {
     return context.service().task().container();
   }
 
-  private Map<String, String> environment(String mark) {
+  private Map<String, String> environment() {
     Map<String, String> all = new LinkedHashMap<>();
     all.put("PATH", Executables.PATH);
     all.put("HOME", workingDir().toString());
@@ -247,7 +249,7 @@ final class Launch {
   }
 
   private List<String> wrapped(List<String> command) {
-    List<String> words = new ArrayList<>(freshStart.words());
+    List<String> words = new ArrayList<>(freshStart.words(mark));
     List<Path> entrances = cgroup.map(TaskCgroup::entrances).orElse(List.of());
     if (!entrances.isEmpty()) {
       String join = "echo $$ >\"$1\" || exit 125; shift; ".repeat(entrances.size());

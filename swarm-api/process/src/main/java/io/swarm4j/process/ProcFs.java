@@ -1,4 +1,8 @@
 package io.swarm4j.process;
+import java.nio.file.DirectoryIteratorException;
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.function.Predicate;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,8 +19,8 @@ final class ProcFs {
   private static final Path PROC = Path.of("/proc");
   private static final String MARK = MarkedProcess.VARIABLE + "=";
   private static final long NANOS_PER_TICK = 10_000_000; // USER_HZ is 100
+  private static final Pattern RESIDENT_SET = Pattern.compile("Max resident set +(\\w+) +(\\w+)");
   private static final int PARENT = 1;
-  private static final int PROCESS_GROUP = 2;
   private static final int SESSION = 3;
 
   /** User and system time of the process, then of the children that it has reaped. */
@@ -40,9 +44,10 @@ final class ProcFs {
         (pid, fields) ->
             new MarkedProcess(
                 pid,
-                Long.parseLong(fields[PROCESS_GROUP]),
+                Long.parseLong(fields[PARENT]),
                 Long.parseLong(fields[SESSION]),
-                marks ? mark(pid) : ""));
+                marks ? mark(pid) : "",
+ marks ? residentSetLimit("" + pid).split(" ", 2)[0] : ""));
   }
 
   /** The CPU time of all processes. */
@@ -85,6 +90,27 @@ final class ProcFs {
   /** The words of a process's command line, each with a zero after it; empty if it has ended. */
   static String commandLine(long pid) {
     return read(PROC.resolve(pid + "/cmdline"));
+  }
+
+  /** The soft and the hard limit of a process's resident set; empty if they are unknown. */
+  static String residentSetLimit(String pid) {
+    Matcher line = RESIDENT_SET.matcher(read(PROC.resolve(pid).resolve("limits")));
+    return line.find() ? line.group(1) + " " + line.group(2) : "";
+  }
+
+  /** The state of each thread of a process, a letter each as {@code ps} has it. */
+  static String threadStates(long pid) {
+    StringBuilder states = new StringBuilder();
+    try (DirectoryStream<Path> threads = Files.newDirectoryStream(PROC.resolve(pid + "/task"))) {
+      for (Path thread : threads) {
+        String text = read(thread.resolve("stat"));
+        int name = text.lastIndexOf(") ");
+        states.append(name < 0 ? "" : text.substring(name + 2, name + 3));
+      }
+    } catch (IOException | DirectoryIteratorException ended) {
+      return "";
+    }
+    return states.toString();
   }
 
   /** Memory in use by a process, in bytes. */
@@ -142,13 +168,19 @@ final class ProcFs {
   /**
    * A process of this machine.
    *
-   * @param group its process group
    * @param session its session
    * @param mark the mark of the task that it belongs to, empty if it has none
+   * @param limit what may be its {@link LimitMark}
    */
-  record MarkedProcess(long pid, long group, long session, String mark) {
+  record MarkedProcess(long pid, long parent, long session, String mark, String limit) {
     /** The variable whose value is the mark; processes hand it down to those that they start. */
     static final String VARIABLE = "SWARM_TASK_MARK";
+
+    /** Those that carry a mark, in either form. */
+    static Predicate<MarkedProcess> carrying(String mark) {
+      String limit = LimitMark.of(mark);
+      return process -> process.mark().equals(mark) || process.limit().equals(limit);
+    }
   }
 
   /** A process with the CPU time of itself and of the children that it has reaped. */

@@ -143,7 +143,7 @@ final class ProcessContainer extends SteppedContainer {
     new TaskRecord(0, "", mark, groups).write(folder.disk());
     Process started = plan.start();
     process = started;
-    extension.started(started);
+    extension.started(started, LimitMark.of(mark));
     new TaskRecord(started.pid(), ProcFs.start(started.pid()).orElse(""), mark, groups)
         .write(folder.disk());
     CompletableFuture<Void> output =
@@ -219,7 +219,14 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   protected void forceToEnd() {
-    ending(leader -> runtime.tree().kill(leader, mark));
+    ending(
+        leader -> {
+          try {
+            runtime.tree().kill(leader, mark);
+          } catch (IOException survivors) {
+            LOG.warn("task={} has not ended: {}", context.name(), survivors.getMessage());
+          }
+        });
   }
 
   private void ending(Consumer<Process> step) {
@@ -386,7 +393,12 @@ final class ProcessContainer extends SteppedContainer {
         () -> {
           Process leader = process;
           if (leader != null && isRunning()) {
-            runtime.tree().signal(leader, name);
+            switch (ProcessTree.plain(name)) {
+              case "STOP" -> runtime.tree().freeze(leader, mark);
+              case "CONT" -> runtime.tree().thaw(leader, mark);
+              case "KILL" -> runtime.tree().kill(leader, mark);
+              default -> runtime.tree().signal(leader, name);
+            }
           }
           return null;
         });

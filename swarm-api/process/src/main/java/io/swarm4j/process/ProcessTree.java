@@ -1,4 +1,9 @@
 package io.swarm4j.process;
+import java.util.stream.Stream;
+import java.util.Map;
+import java.util.LinkedHashMap;
+import java.util.Comparator;
+import java.util.Collections;
 
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.time.internal.Subprocess;
@@ -19,16 +24,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Signals tasks with all processes that they have started, also those that left their group.
  *
- * <p>A task's first process leads a session of its own. Who leaves that still carries the task's
- * mark in its environment. Blocks; thread-safe.
+ * <p>A task's first process leads a session of its own. A process that leaves that session is still
+ * found by its parent, by the task's mark in its environment, or by its {@link LimitMark}. Without
+ * {@code /proc}, only the group and the descendants of the first process are. Blocks; thread-safe.
  */
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
   private static final long KILL_SECONDS = 5;
   private static final int MOST_ROUNDS = 24;
+  private static final int MAX_FREEZE_ROUNDS = 200;
 
   /** Rounds without a wait: most processes are dead by the time of the next look. */
   private static final int QUICK_ROUNDS = 4;
+
+  private static final String OTHER_USER = "; they may belong to another user";
 
   private final AtomicLong asked = new AtomicLong();
   private final Object scanning = new Object();
@@ -65,13 +74,106 @@ final class ProcessTree {
     return upper.startsWith("SIG") ? upper.substring("SIG".length()) : upper;
   }
 
-  /** Kills a leader, its session and whatever carries the mark, until nothing of it is left. */
-  void kill(Process leader, String mark) {
-    List<ProcessHandle> below = leader.descendants().toList();
+  /**
+   * Suspends all processes of a task, and returns when they stand still.
+   *
+   * @throws IOException if some do not
+   */
+  void freeze(Process leader, String mark) throws IOException {
+    List<Long> running = List.of();
+    boolean confirmed = false;
+    for (int round = 0; round < MAX_FREEZE_ROUNDS; round++) {
+      // A thread that waits in the kernel, as for a child of vfork, stops before it runs again.
+      String still = round < QUICK_ROUNDS ? "[TtZX]*" : "[TtZXD]*";
+      List<Long> members = members(leader, mark);
+      running = members.stream().filter(pid -> !ProcFs.threadStates(pid).matches(still)).toList();
+      if (running.isEmpty() && confirmed) {
+        return;
+      }
+      confirmed = running.isEmpty(); // the next look finds what was forked during this one
+      send("STOP", confirmed ? members : running);
+    }
+    throw new IOException("the processes " + running + " cannot be suspended" + OTHER_USER);
+  }
+
+  /** Lets all processes of a task continue, children first: a parent may react to their state. */
+  void thaw(Process leader, String mark) throws IOException {
+    List<Long> members = new ArrayList<>(members(leader, mark));
+    Collections.reverse(members);
+    send("CONT", members);
+  }
+
+  private static void send(String signal, List<Long> pids) throws IOException {
+    if (!pids.isEmpty()) {
+      List<String> words = new ArrayList<>(List.of("sh", "-c", "kill \"$@\"", "sh", "-s", signal));
+      pids.forEach(pid -> words.add(pid.toString()));
+      // It also fails for processes that have just ended, so callers look at the effect.
+      Subprocess.run(
+          new ProcessBuilder(words).redirectErrorStream(true),
+          "",
+          Duration.ofSeconds(KILL_SECONDS));
+    }
+  }
+
+  /** The processes of a task, each before its children. */
+  List<Long> members(Process leader, String mark) {
+    List<MarkedProcess> all = scan();
+    if (all.isEmpty()) {
+      return Stream.concat(Stream.of(leader.toHandle()), leader.descendants())
+          .map(ProcessHandle::pid)
+          .toList();
+    }
+    return withDescendants(all, ofTask(leader.pid(), mark).or(it -> it.pid() == leader.pid() && leader.isAlive()));
+  }
+
+  private static Predicate<MarkedProcess> ofTask(long leader, String mark) {
+    return MarkedProcess.carrying(mark).or(process -> process.session() == leader);
+  }
+
+  /** Those that match, their descendants, and the sessions that they lead. */
+  private static List<Long> withDescendants(
+      List<MarkedProcess> all, Predicate<MarkedProcess> condition) {
+    long self = ProcessHandle.current().pid();
+    Map<Long, Long> parents = new LinkedHashMap<>();
+    for (int known = -1; known < parents.size(); ) {
+      known = parents.size();
+      for (MarkedProcess process : all) {
+        if (process.pid() != self
+            && (parents.containsKey(process.parent())
+                || parents.containsKey(process.session())
+                || condition.test(process))) {
+          parents.put(process.pid(), process.parent());
+        }
+      }
+    }
+    return parents.keySet().stream()
+        .sorted(Comparator.comparingLong(pid -> depth(pid, parents)))
+        .toList();
+  }
+
+  private static long depth(long pid, Map<Long, Long> parents) {
+    return Stream.iterate(pid, parents::containsKey, parents::get).limit(parents.size()).count();
+  }
+
+  /**
+   * Kills all processes of a task, and returns when none is left.
+   *
+   * @throws IOException if some are
+   */
+  void kill(Process leader, String mark) throws IOException {
+    List<ProcessHandle> members = handles(members(leader, mark));
+    members.forEach(ProcessHandle::destroyForcibly);
     signal(leader, "KILL");
     leader.destroyForcibly();
-    below.forEach(ProcessHandle::destroyForcibly);
-    killRemains(leader.pid(), mark);
+    Predicate<MarkedProcess> left =
+        ofTask(leader.pid(), mark)
+            .or(it -> members.stream().anyMatch(old -> old.pid() == it.pid() && old.isAlive()));
+    if (killAll(left)) {
+      List<Long> survivors = withDescendants(scan(), left);
+      if (!survivors.isEmpty()) {
+        throw new IOException("the processes " + survivors + " cannot be killed" + OTHER_USER);
+      }
+    }
   }
 
   /**
@@ -81,20 +183,17 @@ final class ProcessTree {
    * @return whether anything was left
    */
   boolean killRemains(long leader, String mark) {
-    return killAll(process -> process.session() == leader || process.mark().equals(mark));
+    return killAll(ofTask(leader, mark));
   }
 
-  /** Kills all that match, and those that they start meanwhile; returns whether there were any. */
+  /** Kills all that match, with all that they have started; returns whether there were any. */
   boolean killAll(Predicate<MarkedProcess> condition) {
-    long self = ProcessHandle.current().pid();
     for (int round = 0; round < MOST_ROUNDS; round++) {
-      List<MarkedProcess> left =
-          scan().stream().filter(condition).filter(process -> process.pid() != self).toList();
+      List<Long> left = withDescendants(scan(), condition);
       if (left.isEmpty()) {
         return round > 0;
       }
-      List<ProcessHandle> handles =
-          left.stream().flatMap(process -> ProcessHandle.of(process.pid()).stream()).toList();
+      List<ProcessHandle> handles = handles(left);
       handles.forEach(ProcessHandle::destroyForcibly);
       if (round >= QUICK_ROUNDS) {
         awaitEnd(handles);
@@ -102,6 +201,10 @@ final class ProcessTree {
     }
     LOG.warn("some processes of a task cannot be killed");
     return true;
+  }
+
+  private static List<ProcessHandle> handles(List<Long> pids) {
+    return pids.stream().flatMap(pid -> ProcessHandle.of(pid).stream()).toList();
   }
 
   /** Java takes 300 ms to notice the end of a process that is not its child, if it is reaped. */

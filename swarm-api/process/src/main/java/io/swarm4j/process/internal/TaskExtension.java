@@ -49,8 +49,12 @@ public interface TaskExtension extends AutoCloseable {
     return words;
   }
 
-  /** The task's first process has started. */
-  default void started(Process leader) {}
+  /**
+   * The task's first process has started.
+   *
+   * @param limit the limit of the resident set that marks all its processes on Linux
+   */
+  default void started(Process leader, String limit) {}
 
   /** What the task's output is written to, so that it reaches its log. */
   default OutputStream output(OutputStream log) {

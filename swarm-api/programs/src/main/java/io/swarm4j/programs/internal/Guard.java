@@ -1,4 +1,6 @@
 package io.swarm4j.programs.internal;
+import java.util.TreeMap;
+import java.util.Map;
 
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -27,20 +29,32 @@ final class Guard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Guard.class);
   private static final long END_SECONDS = 2;
 
-  /** Each line lists all processes that run. A killed one may write for a moment, hence two rm. */
+  /**
+   * Each line lists all tasks that run, as {@code PID:LIMIT}. A killed process may write for a
+   * moment, hence two rm.
+   */
   private static final String SCRIPT =
       """
       trap '' HUP INT QUIT TERM
-      pids=
+      tasks=
       while read -r line; do
         [ "$line" = closed ] && exit
-        pids=$line
+        tasks=$line
       done
-      for pid in $pids; do kill -s KILL -- "-$pid" || kill -s KILL "$pid"; done
+      limits=
+      for task in $tasks; do
+        kill -s KILL -- "-${task%:*}" || kill -s KILL "${task%:*}"
+        limits="$limits -e ${task#*:}"
+      done
+      for round in ${limits:+1 2 3 4 5 6 7 8}; do
+        files=$(grep -lsFw $limits /proc/[0-9]*/limits)
+        [ "$files" ] || break
+        for file in $files; do file=${file%/*}; kill -s KILL "${file##*/}"; done
+      done
       rm -rf -- "$@" || { sleep 1; rm -rf -- "$@"; }
       """;
 
-  private final Set<Long> running = new TreeSet<>();
+  private final Map<Long, String> running = new TreeMap<>();
   private @Nullable Process shell;
 
   /** Starts in a session of its own where it can, so that a kill of this JVM's group spares it. */
@@ -64,19 +78,20 @@ final class Guard implements AutoCloseable {
     }
   }
 
-  synchronized void add(long pid) {
-    running.add(pid);
+  /** Of a task's first process, and the resource limit that marks all its processes. */
+  synchronized void add(long pid, String limit) {
+    running.put(pid, pid + ":" + limit);
     tellRunning();
   }
 
   synchronized void remove(long pid) {
-    if (running.remove(pid)) {
+    if (running.remove(pid) != null) {
       tellRunning();
     }
   }
 
   private void tellRunning() {
-    tell(running.stream().map(String::valueOf).collect(Collectors.joining(" ")));
+    tell(String.join(" ", running.values()));
   }
 
   private void tell(String line) {

@@ -201,8 +201,8 @@ final class ProgramTask implements TaskExtension {
   }
 
   @Override
-  public synchronized void started(Process started) {
-    host.guard().add(started.pid());
+  public synchronized void started(Process started, String limit) {
+    host.guard().add(started.pid(), limit);
     leader = started;
     start = time.now();
     nextReport = start.plus(patience);
