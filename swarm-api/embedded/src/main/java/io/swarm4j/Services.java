@@ -199,7 +199,9 @@ public interface Services {
    * Where clients reach a published TCP port of a service, such as {@code http://127.1.0.2:8080}:
    * on a node that is ready or, for a port in host mode, on the node of a running task.
    *
-   * @param service its id or name; also its name within a stack, if only one stack has it
+   * @param service its id or name; also its name within a stack, if only one stack has it. A slot
+   *     such as {@code web.2} gives the address of the task that is in it now; in an embedded swarm
+   *     its port need not be published
    * @param port the published port; or the port that the tasks listen on, which also finds a port
    *     that the swarm has chosen
    * @return a URI with the scheme {@code http} and no path; clients of other protocols take its
@@ -320,6 +322,7 @@ public interface Services {
    * published, and the service needs no network. Tasks take turns; if one does not accept, the next
    * is tried. The bytes pass the leader, so the connection is reset when another manager leads.
    *
+   * @param service as for {@link #uri}; a slot such as {@code web.2} means its task alone
    * @param port the port on which the tasks listen
    * @return a connected socket without a channel; of its options, only the timeout has an effect
    * @throws java.net.ConnectException if no task is ready or none accepts, with the reasons

@@ -5,6 +5,7 @@ import io.swarm4j.PortProblem;
 import io.swarm4j.agent.internal.Sample;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.internal.admission.NetworkSurroundings;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.TrafficCounts;
@@ -59,5 +60,10 @@ public interface NetworkAccess extends EndpointGate {
   /** Where the names of each network are answered. */
   default Map<NetworkId, InetSocketAddress> nameServers() {
     return Map.of();
+  }
+
+  /** Where this process reaches a port of a task's address; null if it does not. */
+  default @Nullable InetSocketAddress reach(Ip address, int port) {
+    return null;
   }
 }

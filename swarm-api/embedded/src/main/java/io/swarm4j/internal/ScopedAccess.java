@@ -8,6 +8,7 @@ import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.Fault;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
@@ -153,6 +154,11 @@ final class ScopedAccess {
 
   /** A tenant's access to the data plane. */
   record ToNetwork(NetworkAccess whole, StateAccess state) implements NetworkAccess {
+    @Override
+    public @Nullable InetSocketAddress reach(Ip address, int port) {
+      return whole.reach(address, port);
+    }
+
     @Override
     public CompletionStage<@Nullable Void> inForce(long revision) {
       return whole.inForce(revision);

@@ -181,7 +181,7 @@ final class DataDirectory implements AutoCloseable {
                 || leaders.contains(process.pid())
                 || leaders.contains(process.session())
                 || limits.contains(process.limit())
-|| isOurs(process, except));
+                || isOurs(process, except));
     groups.forEach(TaskCgroup::remove);
     for (Path folder : entries(memory, except)) {
       Folders.delete(folder);

@@ -8,10 +8,12 @@ import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.internal.ComposeProject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,6 +44,10 @@ final class KnownPorts {
 
   private static final Pattern LOCALHOST =
       Pattern.compile("(?<![\\w.-])(localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0)(?![\\w.-])");
+  private static final Pattern LITERAL =
+      Pattern.compile(
+          "(?<![\\w.])(?:(127(?:\\.(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)){3})|(\\d{2,5}))(?![\\w.])");
+
   private static final int HIGHEST = 65_535;
 
   private final TaskContext context;
@@ -49,6 +55,7 @@ final class KnownPorts {
   private final boolean project;
   private final Set<Integer> own = new LinkedHashSet<>();
   private final @Nullable PortMap shared;
+  private final Set<InetSocketAddress> given = ConcurrentHashMap.newKeySet();
 
   /**
    * @param named whether names are translated also where each task has an address of its own
@@ -92,6 +99,7 @@ final class KnownPorts {
    * @param beside whether it is for a further command, such as a health check
    */
   String translate(String before, String text, boolean beside) {
+    noteLiterals(text);
     if (shared == null && !named) {
       return text;
     }
@@ -103,6 +111,26 @@ final class KnownPorts {
     }
     reached = HOST.matcher(reached).replaceAll(found -> "$1" + address(found.group(2)));
     return beside ? LOCALHOST.matcher(reached).replaceAll("" + assigned().get(0)) : reached;
+  }
+
+  /** The addresses that texts have given to the task so far, with port 0 for any. */
+  Set<InetSocketAddress> given() {
+    return Set.copyOf(given);
+  }
+
+  /** A number may be a published port, wherever it stands. */
+  private void noteLiterals(String text) {
+    Matcher found = LITERAL.matcher(text);
+    while (found.find()) {
+      if (found.group(1) != null) {
+        given.add(new InetSocketAddress(Ip.parse(found.group(1)).toInetAddress(), 0));
+      } else {
+        int port = Integer.parseInt(found.group(2));
+        if (port <= HIGHEST && !own.contains(port)) {
+          given.add(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+        }
+      }
+    }
   }
 
   private String reached(MatchResult found, boolean beside) {
@@ -134,11 +162,16 @@ final class KnownPorts {
             .anyMatch(network -> network.aliases().contains(host))) {
       return assigned().subList(0, 1);
     }
-    return context
-        .names()
-        .resolve(
-            host,
-            context.task().attachments().stream().map(attachment -> attachment.network()).toList());
+    List<Ip> found =
+        context
+            .names()
+            .resolve(
+                host,
+                context.task().attachments().stream()
+                    .map(attachment -> attachment.network())
+                    .toList());
+    found.forEach(address -> given.add(new InetSocketAddress(address.toInetAddress(), 0)));
+    return found;
   }
 
   private List<Ip> assigned() {

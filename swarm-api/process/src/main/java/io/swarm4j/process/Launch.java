@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +130,11 @@ final class Launch {
   /** Where the task listens on this machine when it listens on a port. */
   InetSocketAddress own(int port) {
     return extension.hasOwnNetwork() ? ports.mapped(port) : TaskAddresses.own(context, port);
+  }
+
+  /** The addresses that the task's arguments and variables name, with port 0 for any. */
+  Set<InetSocketAddress> destinations() {
+    return ports.given();
   }
 
   /** The task has ended, and with it whatever listened. */

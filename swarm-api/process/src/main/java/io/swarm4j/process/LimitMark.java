@@ -1,9 +1,9 @@
 package io.swarm4j.process;
-import java.util.Optional;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**

@@ -1,18 +1,20 @@
 package io.swarm4j.process;
-import java.nio.file.DirectoryIteratorException;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.function.Predicate;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What {@code /proc} tells of the processes of this machine; nothing where there is none. */
 final class ProcFs {
@@ -47,7 +49,7 @@ final class ProcFs {
                 Long.parseLong(fields[PARENT]),
                 Long.parseLong(fields[SESSION]),
                 marks ? mark(pid) : "",
- marks ? residentSetLimit("" + pid).split(" ", 2)[0] : ""));
+                marks ? residentSetLimit("" + pid).split(" ", 2)[0] : ""));
   }
 
   /** The CPU time of all processes. */
@@ -111,6 +113,28 @@ final class ProcFs {
       return "";
     }
     return states.toString();
+  }
+
+  /** The inodes of the sockets that processes have open. */
+  static Set<String> sockets(List<Long> pids) {
+    Set<String> inodes = new HashSet<>();
+    for (long pid : pids) {
+      try (DirectoryStream<Path> links = Files.newDirectoryStream(PROC.resolve(pid + "/fd"))) {
+        links.forEach(link -> socket(link).ifPresent(inodes::add));
+      } catch (IOException | DirectoryIteratorException goneOrNotOurs) {
+        // it has none, as far as can be known
+      }
+    }
+    return inodes;
+  }
+
+  private static Optional<String> socket(Path link) {
+    try {
+      String target = Files.readSymbolicLink(link).toString();
+      return Optional.of(target.replaceAll("\\D", "")).filter(any -> target.startsWith("socket:"));
+    } catch (IOException closed) {
+      return Optional.empty();
+    }
   }
 
   /** Memory in use by a process, in bytes. */

@@ -18,6 +18,7 @@ import io.swarm4j.agent.TaskFailure;
 import io.swarm4j.agent.TaskLog;
 import io.swarm4j.agent.internal.LastUsage;
 import io.swarm4j.agent.internal.ListeningSockets;
+import io.swarm4j.agent.internal.Relays;
 import io.swarm4j.agent.internal.TaskConnection;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.HealthCheck;
@@ -33,6 +34,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -143,6 +145,9 @@ final class ProcessContainer extends SteppedContainer {
     new TaskRecord(0, "", mark, groups).write(folder.disk());
     Process started = plan.start();
     process = started;
+    if (!extension.hasOwnNetwork() && context.names() instanceof Relays relays) {
+      relays.calls(task(), () -> destinations(plan, started));
+    }
     extension.started(started, LimitMark.of(mark));
     new TaskRecord(started.pid(), ProcFs.start(started.pid()).orElse(""), mark, groups)
         .write(folder.disk());
@@ -158,6 +163,15 @@ final class ProcessContainer extends SteppedContainer {
     ports.addAll(spec().exposedPorts());
     return new ContainerStatus(
         task().toString(), started.pid(), null, List.copyOf(ports), TaskAddresses.routed(context));
+  }
+
+  /** A process cannot look names up, so it calls what it was given, or has learned from peers. */
+  private Set<InetSocketAddress> destinations(Launch plan, Process leader) {
+    Set<InetSocketAddress> all = new HashSet<>(plan.destinations());
+    if (leader.isAlive()) {
+      all.addAll(ListeningSockets.calledBy(ProcFs.sockets(runtime.tree().members(leader, mark))));
+    }
+    return all;
   }
 
   private CompletableFuture<Void> pump(InputStream from, OutputStream to) {
@@ -326,9 +340,9 @@ final class ProcessContainer extends SteppedContainer {
       InetSocketAddress own = plan.own(tcp.port());
       return () -> NetProbe.tcp(own.getAddress(), own.getPort(), timeout);
     } else if (probe instanceof Probe.Exec exec) {
-      return () -> beside(plan).probe(exec.command());
+      return () -> beside(plan).probe(exec.command(), extension::redact);
     } else if (probe instanceof Probe.Shell shell) {
-      return () -> beside(plan).probe(List.of("/bin/sh", "-c", shell.line()));
+      return () -> beside(plan).probe(List.of("/bin/sh", "-c", shell.line()), extension::redact);
     } else if (probe instanceof Probe.Callback callback) {
       return () -> callback(callback.name());
     }

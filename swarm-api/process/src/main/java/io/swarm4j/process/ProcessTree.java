@@ -1,23 +1,23 @@
 package io.swarm4j.process;
-import java.util.stream.Stream;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import java.util.Comparator;
-import java.util.Collections;
 
 import io.swarm4j.process.ProcFs.MarkedProcess;
 import io.swarm4j.time.internal.Subprocess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -123,7 +123,8 @@ final class ProcessTree {
           .map(ProcessHandle::pid)
           .toList();
     }
-    return withDescendants(all, ofTask(leader.pid(), mark).or(it -> it.pid() == leader.pid() && leader.isAlive()));
+    return withDescendants(
+        all, ofTask(leader.pid(), mark).or(it -> it.pid() == leader.pid() && leader.isAlive()));
   }
 
   private static Predicate<MarkedProcess> ofTask(long leader, String mark) {

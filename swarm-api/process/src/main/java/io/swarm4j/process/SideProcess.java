@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs commands beside a task, for {@code exec} and for probes. Blocks; an interruption ends it.
@@ -96,11 +97,12 @@ final class SideProcess {
   }
 
   /** Runs a command as a health probe. */
-  ProbeResult probe(List<String> command) throws IOException, InterruptedException {
+  ProbeResult probe(List<String> command, UnaryOperator<String> redact)
+      throws IOException, InterruptedException {
     ProbeOutput output = new ProbeOutput();
     ExecStreams streams = new ExecStreams(InputStream.nullInputStream(), output, output);
     int code = run(ExecSpec.builder().command(command).build(), streams, process -> {});
-    return new ProbeResult(code == 0, code, output.text());
+    return new ProbeResult(code == 0, code, redact.apply(output.text()));
   }
 
   private CompletableFuture<Void> copy(InputStream from, OutputStream to) {

@@ -9,8 +9,12 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Looks a listening TCP socket up in the tables of Linux. Unlike a probe's connection, this goes
@@ -20,6 +24,7 @@ public final class ListeningSockets {
   private static final List<Path> TABLES =
       List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
   private static final String LISTEN = "0A";
+  private static final int INODE = 9;
 
   private ListeningSockets() {}
 
@@ -74,11 +79,41 @@ public final class ListeningSockets {
     if (Integer.parseInt(local.substring(colon + 1), 16) != wanted.getPort()) {
       return false;
     }
+    InetAddress bound = parse(local).getAddress();
+    return (wildcards && bound.isAnyLocalAddress()) || bound.equals(wanted.getAddress());
+  }
+
+  private static InetSocketAddress parse(String cell) throws IOException {
+    int colon = cell.indexOf(':');
     ByteBuffer bytes = ByteBuffer.allocate(colon / 2).order(ByteOrder.nativeOrder());
     for (int at = 0; at < colon; at += 8) {
-      bytes.putInt(Integer.parseUnsignedInt(local.substring(at, at + 8), 16));
+      bytes.putInt(Integer.parseUnsignedInt(cell.substring(at, at + 8), 16));
     }
-    InetAddress bound = InetAddress.getByAddress(bytes.array());
-    return (wildcards && bound.isAnyLocalAddress()) || bound.equals(wanted.getAddress());
+    return new InetSocketAddress(
+        InetAddress.getByAddress(bytes.array()), Integer.parseInt(cell.substring(colon + 1), 16));
+  }
+
+  /** Where those of some sockets lead that were not accepted by one of them. Blocks. */
+  public static Set<InetSocketAddress> calledBy(Set<String> inodes) {
+    Set<Integer> listening = new HashSet<>();
+    Map<InetSocketAddress, Integer> localPorts = new HashMap<>();
+    for (Path table : TABLES) {
+      try {
+        for (String row : Files.readAllLines(table, StandardCharsets.US_ASCII)) {
+          String[] cells = row.strip().split(" +", INODE + 2);
+          if (cells.length > INODE && inodes.contains(cells[INODE])) {
+            if (cells[3].equals(LISTEN)) {
+              listening.add(parse(cells[1]).getPort());
+            } else {
+              localPorts.put(parse(cells[2]), parse(cells[1]).getPort());
+            }
+          }
+        }
+      } catch (IOException absent) {
+        // not Linux, or no IPv6
+      }
+    }
+    localPorts.values().removeIf(listening::contains);
+    return localPorts.keySet();
   }
 }

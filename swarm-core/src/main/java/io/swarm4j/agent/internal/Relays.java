@@ -4,6 +4,8 @@ import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,14 @@ public interface Relays {
 
   /** Declares, before a task starts, that its runtime asks for the relay of all its traffic. */
   void covers(TaskId task);
+
+  /**
+   * Declares that a task's traffic passes no relay, but that its runtime knows where it can go.
+   *
+   * @param destinations those that the task was given or is connected to, with port 0 for any;
+   *     blocks while the task runs
+   */
+  void calls(TaskId task, Supplier<Set<InetSocketAddress>> destinations);
 
   /**
    * Notes that code in this JVM has got the bare address of a peer. Unless it asks for relays, too,

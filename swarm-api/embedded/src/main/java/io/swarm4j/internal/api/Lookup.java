@@ -53,6 +53,20 @@ final class Lookup {
     return named.size() == 1 ? named.get(0) : service(state, key);
   }
 
+  /** The task in a slot such as {@code web.2}, also within a stack; null if the key names none. */
+  static @Nullable Task taskInSlot(State state, String key) {
+    int dot = key.indexOf('.');
+    if (dot < 0) {
+      return null;
+    }
+    String name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
+    Task task = taskNamed(state, name);
+    if (task == null) {
+      throw NotFoundException.of("slot", key);
+    }
+    return task;
+  }
+
   static Node node(State state, String key) {
     return find("node", key, state.nodes(), Node::hostname);
   }

@@ -14,6 +14,7 @@ import io.swarm4j.store.Commit;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.Timer;
+import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -39,6 +40,8 @@ final class OutcomeWait {
   private final Duration timeout;
   private final Duration steady;
   private final CompletableFuture<Map<ServiceId, Convergence>> result = new CompletableFuture<>();
+  private final @Nullable DeadEnd deadEnd;
+  private final MonotonicTime start;
   private AutoCloseable watch = () -> {};
   private Timer next = Timer.NONE;
   private boolean confirming;
@@ -47,10 +50,17 @@ final class OutcomeWait {
   /** Whether one of the services depends on others, whose changes then matter, too. */
   private volatile boolean dependent;
 
-  private OutcomeWait(Host host, List<ServiceId> services, Duration timeout, Duration steady) {
+  private OutcomeWait(
+      Host host,
+      List<ServiceId> services,
+      Duration timeout,
+      Duration steady,
+      @Nullable DeadEnd deadEnd) {
     this.host = host;
     this.loop = host.watches().loop();
     this.services = services;
+    this.deadEnd = deadEnd;
+    this.start = MonotonicTime.now(loop);
     this.timeout = Objects.requireNonNull(timeout, "timeout");
     this.steady = Objects.requireNonNull(steady, "steady");
   }
@@ -59,11 +69,16 @@ final class OutcomeWait {
    * Begins to wait.
    *
    * @param steady how long tasks have to run before they count
+   * @param deadEnd ends the wait before its time; null if nothing does
    * @return the outcomes, in the order of {@code services}; fails when the swarm is closed
    */
   static CompletionStage<Map<ServiceId, Convergence>> begin(
-      Host host, List<ServiceId> services, Duration timeout, Duration steady) {
-    OutcomeWait wait = new OutcomeWait(host, services, timeout, steady);
+      Host host,
+      List<ServiceId> services,
+      Duration timeout,
+      Duration steady,
+      @Nullable DeadEnd deadEnd) {
+    OutcomeWait wait = new OutcomeWait(host, services, timeout, steady, deadEnd);
     host.watches().untilClosed(wait.result);
     wait.loop.execute(wait::begin);
     return wait.result;
@@ -85,10 +100,10 @@ final class OutcomeWait {
   }
 
   private void follow() {
-    View start = host.known();
+    View first = host.known();
     look();
     if (!result.isDone()) {
-      watch = host.watches().watch(start.revision(), this::matters, new Follower());
+      watch = host.watches().watch(first.revision(), this::matters, new Follower());
     }
   }
 
@@ -132,7 +147,15 @@ final class OutcomeWait {
       return;
     }
     next.cancel();
-    Duration wait = host.state().isLed() ? untilNext(view) : AGAIN;
+    MonotonicTime now = MonotonicTime.now(loop);
+    if (deadEnd != null
+        && host.state().isLed()
+        && deadEnd.isReached(view, id -> present(view, id).judge(id), now)) {
+      giveUp(start.until(now));
+      return;
+    }
+    boolean soon = !host.state().isLed() || (deadEnd != null && deadEnd.isNear());
+    Duration wait = soon ? AGAIN : untilNext(view);
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::look);
   }
 
@@ -184,18 +207,22 @@ final class OutcomeWait {
     if (confirming || result.isDone()) {
       return;
     }
+    giveUp(timeout);
+  }
+
+  private void giveUp(Duration waited) {
     View view = host.known();
     Map<ServiceId, Convergence> outcomes = new LinkedHashMap<>();
     for (ServiceId id : services) {
       Convergences present = present(view, id);
       Convergence outcome =
-          host.state().isLed() ? present.judge(id) : present.leaderless(id, timeout);
+          host.state().isLed() ? present.judge(id) : present.leaderless(id, waited);
       if (outcome instanceof Convergence.TimedOut blocked) {
         outcome =
             new Convergence.TimedOut(
-                timeout, blocked.running(), blocked.wanted(), blocked.problems());
+                waited, blocked.running(), blocked.wanted(), blocked.problems());
       }
-      outcomes.put(id, outcome == null ? present.timedOut(id, timeout) : outcome);
+      outcomes.put(id, outcome == null ? present.timedOut(id, waited) : outcome);
     }
     result.complete(outcomes);
   }

@@ -1,9 +1,12 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.model.Check;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.View;
@@ -45,6 +48,36 @@ record PublishedPorts(View view, Service service, Set<String> running) {
                         + " of service "
                         + service.name()
                         + " is not open on any node; await the service first"));
+  }
+
+  /** The address of one task: its node's for a port in host mode, else its own. */
+  URI uri(Task task, int number, NetworkAccess network) {
+    String name = view.nameOf(task);
+    Node node = task.nodeId() == null ? null : view.node(task.nodeId());
+    if (node == null || task.state() != TaskState.RUNNING) {
+      throw new UnavailableException("no task runs in slot " + name + "; await the service first");
+    }
+    PortSpec port = find(service.endpoint().ports(), number).orElse(null);
+    if (port != null && port.publishMode() == PortSpec.PublishMode.HOST && port.published() != 0) {
+      return uri(host(node, port), port.published());
+    }
+    int target = port == null ? number : port.target();
+    Check.of("uri of " + name)
+        .that(target > 0 && target <= 0xffff, "port", target, "1 to 65535")
+        .orThrow();
+    return task.attachments().stream()
+        .limit(1)
+        .flatMap(attachment -> Stream.ofNullable(network.reach(attachment.address(), target)))
+        .map(place -> uri(place.getAddress().getHostAddress(), place.getPort()))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new UnavailableException(
+                    "this process has no route to port "
+                        + target
+                        + " of "
+                        + name
+                        + "; use connect, or publish the port in host mode"));
   }
 
   private static Optional<PortSpec> find(List<PortSpec> ports, int number) {

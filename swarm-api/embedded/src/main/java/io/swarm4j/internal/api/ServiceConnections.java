@@ -8,6 +8,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
+import io.swarm4j.model.TaskState;
 import io.swarm4j.model.internal.TrafficShares;
 import io.swarm4j.network.endpoint.ServiceBalancing;
 import io.swarm4j.store.Confinement;
@@ -23,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Balances a manager's own connections over the ready tasks of a service. Thread-safe. */
 final class ServiceConnections {
@@ -46,13 +49,17 @@ final class ServiceConnections {
     this.time = time;
   }
 
-  Socket connect(View view, Service service, int port) throws IOException {
+  /** To one task of a service, or to any if that is null. */
+  Socket connect(View view, Service service, @Nullable Task only, int port) throws IOException {
     Check.of("connection to service " + service.name())
         .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
         .orThrow();
     UsageApi.requireLeaderKnows(view, "connect");
     Duration drain = ServiceBalancing.orDefault(service.spec().labels()).drain();
-    List<Task> candidates = candidates(view, service);
+    List<Task> candidates =
+        only == null
+            ? candidates(view, service)
+            : Stream.of(only).filter(task -> task.state() == TaskState.RUNNING).toList();
     List<String> refusals = new ArrayList<>();
     for (Task task : candidates) {
       Node node = Confinement.whole(view).node(Objects.requireNonNull(task.nodeId()));

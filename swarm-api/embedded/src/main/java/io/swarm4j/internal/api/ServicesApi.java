@@ -394,11 +394,13 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   @Override
   public URI uri(String service, int port) {
     View view = host.view();
-    return new PublishedPorts(
+    Task task = Lookup.taskInSlot(view, service);
+    PublishedPorts ports =
+        new PublishedPorts(
             Confinement.whole(view),
-            Lookup.serviceOfAnyStack(view, service),
-            host.nodes().nodeAddresses().keySet())
-        .uri(port);
+            Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString()),
+            host.nodes().nodeAddresses().keySet());
+    return task == null ? ports.uri(port) : ports.uri(task, port, host.network());
   }
 
   @Override
@@ -442,7 +444,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
     host.watches().requireOpen();
     ServiceId id = get(service).id();
     return host.forUsers(
-        OutcomeWait.begin(host, List.of(id), timeout, steady)
+        OutcomeWait.begin(host, List.of(id), timeout, steady, null)
             .thenApply(outcomes -> Objects.requireNonNull(outcomes.get(id))));
   }
 
@@ -470,6 +472,9 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   public Socket connect(String service, int port) throws IOException {
     UpdateCall.refuseBlocking();
     View view = host.view();
-    return host.taskAccess().connections().connect(view, Lookup.service(view, service), port);
+    Task task = Lookup.taskInSlot(view, service);
+    Service meant =
+        Lookup.serviceOfAnyStack(view, task == null ? service : task.serviceId().toString());
+    return host.taskAccess().connections().connect(view, meant, task, port);
   }
 }

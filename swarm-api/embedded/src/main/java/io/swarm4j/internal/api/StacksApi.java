@@ -238,7 +238,7 @@ public record StacksApi(Host host) implements Stacks {
     }
     List<ServiceId> ids = services.stream().map(Service::id).toList();
     return host.forUsers(
-        OutcomeWait.begin(host, ids, timeout, Tally.MOMENT)
+        OutcomeWait.begin(host, ids, timeout, Tally.MOMENT, new DeadEnd(host, ids))
             .thenApply(outcomes -> named(services, outcomes)));
   }
 

@@ -2,8 +2,12 @@ package io.swarm4j.internal.faults;
 
 import io.swarm4j.internal.faults.LocalTasks.LocalTask;
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.Task;
 import io.swarm4j.store.View;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -49,19 +53,74 @@ final class Coverage {
         !hasRelays.getAsBoolean()
             ? "this swarm has no data plane in user space, where the relays are"
             : serversOnly.contains(task.peer().service()) ? null : tasks.bypass(task);
-    return why != null && concerns(rules, task.peer(), view)
-        ? Optional.of("cannot reach the traffic of task " + task.peer().slot() + ": " + why)
-        : Optional.empty();
+    if (why == null || !concerns(rules, task.peer(), view)) {
+      return Optional.empty();
+    }
+    String text = "cannot reach the traffic of task " + task.peer().slot();
+    Set<InetSocketAddress> destinations = tasks.destinations(task);
+    return destinations == null
+        ? Optional.of(text + ": " + why)
+        : missed(rules, task.peer(), destinations, view)
+            .map(
+                other ->
+                    text + " to " + (other.isTask() ? other.slot() : other.node()) + ": " + why);
   }
 
   private boolean concerns(List<Rule> rules, Peer task, View view) {
-    return Stream.concat(
-            tasks.live().stream().map(LocalTask::peer),
-            view.nodes().stream().map(node -> Peer.ofNode(node.hostname())))
-        .filter(other -> !other.equals(task))
-        .anyMatch(
-            other ->
-                rules.stream()
-                    .anyMatch(rule -> rule.matches(task, other) || rule.matches(other, task)));
+    return Stream.concat(peers(), nodes(view)).anyMatch(other -> apply(rules, task, other));
+  }
+
+  /** A peer that a task can call unaffected. Tasks of one service may learn of each other. */
+  private Optional<Peer> missed(
+      List<Rule> rules, Peer task, Set<InetSocketAddress> destinations, View view) {
+    List<Peer> missed = new ArrayList<>(peersOf(task.service()).toList());
+    for (InetSocketAddress destination : destinations) {
+      LocalTask called = tasks.at(Ip.of(destination.getAddress()));
+      if (called != null) {
+        missed.add(called.peer());
+      }
+      for (Service service : view.services()) {
+        if (called == null && isBalancedAt(service, destination)) {
+          // The balancer has relays of its own, but takes the caller for a node.
+          peersOf(service.qualifiedName())
+              .filter(backend -> !nodes(view).allMatch(node -> agree(rules, task, node, backend)))
+              .forEach(missed::add);
+        }
+      }
+    }
+    return missed.stream().filter(other -> apply(rules, task, other)).findFirst();
+  }
+
+  private static boolean isBalancedAt(Service service, InetSocketAddress destination) {
+    Ip address = Ip.of(destination.getAddress());
+    return service.endpoint().virtualIps().stream().anyMatch(vip -> vip.address().equals(address))
+        || service.endpoint().ports().stream()
+            .anyMatch(port -> port.published() != 0 && port.published() == destination.getPort());
+  }
+
+  /** Whether all that rules do between a task and a backend, they also do for a node. */
+  private static boolean agree(List<Rule> rules, Peer task, Peer node, Peer backend) {
+    return rules.stream()
+        .allMatch(
+            rule ->
+                (!rule.matches(task, backend) || rule.matches(node, backend))
+                    && (!rule.matches(backend, task) || rule.matches(backend, node)));
+  }
+
+  private static boolean apply(List<Rule> rules, Peer one, Peer other) {
+    return !one.equals(other)
+        && rules.stream().anyMatch(rule -> rule.matches(one, other) || rule.matches(other, one));
+  }
+
+  private Stream<Peer> peers() {
+    return tasks.live().stream().map(LocalTask::peer);
+  }
+
+  private Stream<Peer> peersOf(String service) {
+    return peers().filter(peer -> peer.service().equals(service));
+  }
+
+  private static Stream<Peer> nodes(View view) {
+    return view.nodes().stream().map(node -> Peer.ofNode(node.hostname()));
   }
 }

@@ -5,6 +5,7 @@ import io.swarm4j.agent.TaskAddresses;
 import io.swarm4j.agent.TaskContext;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.TaskId;
+import java.net.InetSocketAddress;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,8 @@ final class LocalTasks {
   private final Set<TaskId> covered = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> relayed = ConcurrentHashMap.newKeySet();
   private final Set<TaskId> resolving = ConcurrentHashMap.newKeySet();
+  private final Map<TaskId, Supplier<Set<InetSocketAddress>>> destinations =
+      new ConcurrentHashMap<>();
   private final List<Consumer<LocalTask>> onEnd = new CopyOnWriteArrayList<>();
 
   record LocalTask(TaskId id, Peer peer, List<Ip> addresses, Container container) {}
@@ -45,6 +49,7 @@ final class LocalTasks {
     onEnd.forEach(listener -> listener.accept(task));
     if (live.remove(task.id(), task)) {
       List.of(covered, relayed, resolving).forEach(set -> set.remove(task.id()));
+      destinations.remove(task.id());
     }
   }
 
@@ -68,6 +73,16 @@ final class LocalTasks {
 
   void covered(TaskId id) {
     covered.add(id);
+  }
+
+  void calls(TaskId id, Supplier<Set<InetSocketAddress>> known) {
+    destinations.put(id, known);
+  }
+
+  /** Where a task's connections go without a relay; null if they can go anywhere. Blocks. */
+  @Nullable Set<InetSocketAddress> destinations(LocalTask task) {
+    Supplier<Set<InetSocketAddress>> known = destinations.get(task.id());
+    return known == null ? null : known.get();
   }
 
   void relayed(TaskId id) {

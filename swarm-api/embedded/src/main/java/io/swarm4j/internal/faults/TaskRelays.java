@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -185,6 +186,11 @@ final class TaskRelays implements BackendRelays {
     @Override
     public void covers(TaskId task) {
       tasks.covered(task);
+    }
+
+    @Override
+    public void calls(TaskId task, Supplier<Set<InetSocketAddress>> destinations) {
+      tasks.calls(task, destinations);
     }
 
     @Override

@@ -163,6 +163,15 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
         || !(options.time() instanceof RealTime);
   }
 
+  @Override
+  public @Nullable InetSocketAddress reach(Ip address, int port) {
+    PortMap ports = addresses.ports();
+    if (ports != null) {
+      return ports.find(address, port);
+    }
+    return addresses.holds(address) ? new InetSocketAddress(address.toInetAddress(), port) : null;
+  }
+
   /** What tasks find by name, and the servers for those that are programs of their own. */
   public NameResolver names() {
     PortMap ports = addresses.ports();

@@ -71,6 +71,11 @@ public interface TaskExtension extends AutoCloseable {
     return accepted.getAsBoolean();
   }
 
+  /** What the task has printed, without the hidden values that only its image has. */
+  default String redact(String output) {
+    return output;
+  }
+
   /** See {@link io.swarm4j.agent.Container#onPort}. */
   default void onPort(Consumer<Integer> listener) {}
 

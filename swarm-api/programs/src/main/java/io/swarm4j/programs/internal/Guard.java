@@ -1,6 +1,4 @@
 package io.swarm4j.programs.internal;
-import java.util.TreeMap;
-import java.util.Map;
 
 import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
@@ -11,10 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,5 +1,6 @@
 package io.swarm4j.programs.internal;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,7 +8,10 @@ import io.swarm4j.Faults;
 import io.swarm4j.Program;
 import io.swarm4j.Swarm;
 import io.swarm4j.model.ConflictException;
-import io.swarm4j.model.ServiceSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.net.URI;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -115,17 +119,35 @@ class ProgramFaultsTest {
   }
 
   @Test
-  void aNativeProgramCanBeFrozenButNotCutOff() {
-    swarm.services().create(ServiceSpec.of("native", "native"));
-    swarm.services().awaitConverged("native", Peers.LIMIT);
+  void aSlotIsReachedByItself() throws IOException {
+    URI uri = swarm.services().uri("server.1", Peer.HTTP).resolve("/?address");
+    try (InputStream direct = uri.toURL().openStream();
+        Socket socket = swarm.services().connect("server.1", Peer.HTTP)) {
+      assertThat(direct).asString(UTF_8).isNotEmpty().isNotEqualTo(ask("address"));
+      assertThat(socket.isConnected()).isTrue();
+    }
+    assertThatThrownBy(() -> swarm.services().uri("server.2", Peer.HTTP))
+        .hasMessageContaining("server.2");
+  }
 
-    assertThatThrownBy(() -> faults.isolation("w1"))
+  @Test
+  void aNativeProgramRefusesOnlyTheFaultsThatItCouldCross() {
+    String file = STACK + "  native: {image: native, environment: {SERVER: 'server:7080'}}\n";
+    Peers.deploy(swarm, file);
+
+    assertThatThrownBy(() -> faults.between("native", "server").partition())
         .isInstanceOf(ConflictException.class)
-        .hasMessageContainingAll("task native.1", "native program", "serverOnly(\"native\")");
+        .hasMessageContainingAll(
+            "task s_native.1 to s_server.1", "native program", "serverOnly(\"s_native\")");
+    faults.between("native", "client").partition().close();
+    faults.isolation("client").close();
+    faults.isolation("server").close(); // the balancer is on the way
     faults.freeze("native").close();
     faults.kill("native");
 
-    assertThat(swarm.history().ofService("native").toString() + swarm.history().ofTask("native.1"))
+    assertThat(
+            swarm.history().ofService("s_native").toString() + swarm.history().ofTask("s_native.1"))
         .contains("137");
+    swarm.services().remove("s_native");
   }
 }

@@ -1,0 +1,151 @@
+package io.swarm4j.internal.api;
+
+import io.swarm4j.Convergence;
+import io.swarm4j.internal.Host;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.View;
+import io.swarm4j.time.internal.MonotonicTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Tells when waiting for a stack is of no use any more. For one wait, on its loop. */
+final class DeadEnd {
+  /** How long the other services get to show their problems, too. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  /** How long tasks may crash after all that they could be waiting for is ready. */
+  private static final Duration CRASH_GRACE = Duration.ofSeconds(10);
+
+  private static final int MAX_CRASHES = 3;
+  private static final int KILLED = 137;
+
+  private final Host host;
+  private final List<ServiceId> services;
+
+  /** Whether no node with other images or ports can join. */
+  private final boolean embedded;
+
+  private final long firstRevision;
+  private @Nullable MonotonicTime doomedSince;
+  private @Nullable MonotonicTime crashingSince;
+
+  DeadEnd(Host host, List<ServiceId> services) {
+    this.host = host;
+    this.services = services;
+    this.embedded = !host.nodes().nodeAddresses().isEmpty();
+    this.firstRevision = host.known().revision();
+  }
+
+  /** Whether time alone can bring the end. */
+  boolean isNear() {
+    return doomedSince != null || crashingSince != null;
+  }
+
+  /** Looks at the stack, whose services have those outcomes, or null while they have none. */
+  boolean isReached(
+      View known, Function<ServiceId, @Nullable Convergence> outcomes, MonotonicTime now) {
+    View view = Confinement.withNodes(known);
+    boolean doomed = false;
+    List<Service> pending = new ArrayList<>();
+    for (ServiceId id : services) {
+      Service service = view.service(id);
+      Convergence outcome = outcomes.apply(id);
+      if (service != null && outcome == null) {
+        pending.add(service);
+      }
+      doomed |=
+          outcome instanceof Convergence.JobFailed
+              || (outcome instanceof Convergence.Paused paused
+                  && paused.service().updateStatus() == null);
+    }
+    doomed |= embedded && pending.stream().anyMatch(service -> cannotStart(view, service));
+    doomedSince = doomed ? Objects.requireNonNullElse(doomedSince, now) : null;
+    List<Service> active =
+        pending.stream().filter(service -> !waitsForOthers(view, service)).toList();
+    boolean crashing =
+        embedded
+            && !active.isEmpty()
+            && active.stream().allMatch(service -> crashes(view, service) > 0);
+    crashingSince = crashing ? Objects.requireNonNullElse(crashingSince, now) : null;
+    return (doomedSince != null && !now.isBefore(doomedSince.plus(GRACE)))
+        || (crashingSince != null
+            && !now.isBefore(crashingSince.plus(CRASH_GRACE))
+            && active.stream()
+                .anyMatch(
+                    service -> crashes(view, service) >= MAX_CRASHES && !runs(view, service)));
+  }
+
+  private boolean cannotStart(View view, Service service) {
+    if (view.tasksOf(service.id()).isEmpty() || service.updateStatus() != null) {
+      return false;
+    }
+    return support(view, service) == ImageSupport.LACKS
+        || !host.portProblems(service).isEmpty()
+        || (support(view, service) == ImageSupport.REGISTERED
+            && failures(view, service).stream()
+                    .filter(
+                        task ->
+                            task.status().reason() instanceof Reason.StartFailed
+                                || task.status().reason() instanceof Reason.Image)
+                    .count()
+                >= (runs(view, service) ? 2 : 1));
+  }
+
+  private static ImageSupport support(View view, Service service) {
+    List<Node> nodes = view.nodes();
+    String image = ImageSupport.normalized(service.spec().task().container().image());
+    return ImageSupport.best(nodes, node -> true, image);
+  }
+
+  /** The most failures that one slot has had. Containers may be waiting for the world outside. */
+  private int crashes(View view, Service service) {
+    if (service.updateStatus() != null
+        || service.spec().mode().isJob()
+        || !(ComposeProject.includes(service.spec())
+            || support(view, service) == ImageSupport.REGISTERED)) {
+      return 0;
+    }
+    Map<Object, Integer> bySlot = new HashMap<>();
+    failures(view, service).forEach(task -> bySlot.merge(task.slot(), 1, Integer::sum));
+    return bySlot.values().stream().max(Integer::compare).orElse(0);
+  }
+
+  /** Those during this wait, unless a fault has killed them. */
+  private List<Task> failures(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .filter(task -> TaskEnds.isOwnFailure(task) && task.meta().version() > firstRevision)
+        .filter(task -> task.specVersion() == service.specVersion())
+        .filter(
+            task ->
+                task.status().reason() instanceof Reason.Unhealthy
+                    || task.status().container() == null
+                    || !Objects.equals(task.status().container().exitCode(), KILLED))
+        .toList();
+  }
+
+  private static boolean runs(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .anyMatch(task -> !task.state().isBefore(TaskState.STARTING) && !task.state().isTerminal());
+  }
+
+  private static boolean waitsForOthers(View view, Service service) {
+    return !service.spec().task().dependsOn().isEmpty()
+        && view.tasksOf(service.id()).stream()
+            .allMatch(task -> task.desiredState() == TaskState.READY);
+  }
+}
