@@ -3,6 +3,7 @@ module io.swarm4j.programs {
   requires transitive io.swarm4j;
   requires io.swarm4j.process;
   requires java.instrument;
+  requires java.management;
   requires org.slf4j;
 
   provides io.swarm4j.internal.ProgramImages.Provider with

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /** Stacks: services, networks, secrets and configs that come from one compose file. Thread-safe. */
 public interface Stacks {
@@ -85,7 +86,10 @@ public interface Stacks {
   /** The tasks of a stack's services, by service and slot, newest first. */
   List<Task> tasks(String name);
 
-  /** Waits until all services of a stack are what their specs say, or cannot become so. */
+  /**
+   * Waits until all services of a stack are what their specs say. If one cannot become so, the
+   * others get a few more seconds, and then count as timed out.
+   */
   @CheckReturnValue
   StackConvergence await(String name, Duration timeout);
 
@@ -107,14 +111,20 @@ public interface Stacks {
     return awaitAsync(name, timeout).thenApply(outcome -> converged(name, outcome));
   }
 
-  private static StackConvergence converged(String name, StackConvergence outcome) {
+  private StackConvergence converged(String name, StackConvergence outcome) {
     if (outcome.isConverged()) {
       return outcome;
     }
     Map<String, Convergence> behind = new LinkedHashMap<>(outcome.services());
     behind.values().removeIf(Convergence::isConverged);
     throw new ConflictException(
-        "stack " + name + " has not converged:\n" + new StackConvergence(behind));
+        "stack "
+            + name
+            + " has not converged:\n"
+            + new StackConvergence(behind)
+            + warnings().getOrDefault(name, List.of()).stream()
+                .map(warning -> "\nwarning: " + warning)
+                .collect(Collectors.joining()));
   }
 
   /** What happens to services that are no longer in the file of their stack. */

@@ -38,6 +38,7 @@ final class HealthChecks implements AutoCloseable {
   private final ArrayDeque<TaskHealth.Result> log = new ArrayDeque<>();
   private TaskHealth health;
   private boolean passed;
+  private long results;
 
   /** Whether a task that has passed keeps running when it becomes unhealthy, as under Compose. */
   private boolean tolerant;
@@ -142,6 +143,7 @@ final class HealthChecks implements AutoCloseable {
 
   private void judged(RunningCheck monitor, TaskHealth.Result result) {
     log.add(result);
+    results++;
     if (log.size() > TaskHealth.MOST_RESULTS) {
       log.remove();
     }
@@ -185,10 +187,25 @@ final class HealthChecks implements AutoCloseable {
                         monitor.name().equals(READINESS) && monitor.verdict() == State.UNHEALTHY);
     int streak = monitors.stream().mapToInt(RunningCheck::failures).max().orElse(0);
     State state = state();
-    if (state != health.state() || ready != health.ready() || streak != health.failingStreak()) {
+    if (state != health.state()
+        || ready != health.ready()
+        || streak != health.failingStreak()
+        || hasNewCause()) {
       health = new TaskHealth(state, ready, streak, List.copyOf(log));
       listener.changed(health);
     }
+  }
+
+  /**
+   * Failures of the start period change no state, but say why a project waits; ever more rarely.
+   */
+  private boolean hasNewCause() {
+    List<TaskHealth.Result> known = health.log();
+    return tolerant
+        && !passed
+        && Long.bitCount(results) == 1
+        && (known.isEmpty()
+            || !known.get(known.size() - 1).output().equals(log.getLast().output()));
   }
 
   private State state() {

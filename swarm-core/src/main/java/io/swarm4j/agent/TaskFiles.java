@@ -9,6 +9,7 @@ import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.time.Loop;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -95,8 +96,13 @@ final class TaskFiles {
     Redactor redactor = Redactor.ofTaskErrors(latest.service());
     for (List<TaskFile> files : List.of(given, latest.files())) {
       for (TaskFile file : files) {
-        String kind = file.kind() == TaskFile.Kind.SECRET ? "secret " : "config ";
-        redactor.hide(kind + file.target().name(), file.content());
+        if (file.kind() == TaskFile.Kind.SECRET) {
+          redactor.hide("secret " + file.target().name(), file.content());
+        } else {
+          redactor.hideValue(
+              "config " + file.target().name(),
+              new String(file.content().bytes(), StandardCharsets.UTF_8));
+        }
       }
     }
     Map<String, String> filledIn = new TreeMap<>(variables);

@@ -17,6 +17,7 @@ import io.swarm4j.model.Id;
 import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.Task;
@@ -234,7 +235,11 @@ public final class Dashboard implements AutoCloseable {
 
   private static Problem summary(Problem problem, View view) {
     Task task = problem.task() == null ? null : view.task(problem.task());
-    if (task == null || !Disclosure.hasRuntimeText(task.status())) {
+    if (task != null
+        && task.status().reason() instanceof Reason.AwaitingHealth waiting
+        && task.status().err().isEmpty()) { // without what its check has printed
+      return new Problem(task.id(), problem.name(), problem.state(), waiting, waiting.detail());
+    } else if (task == null || !Disclosure.hasRuntimeText(task.status())) {
       return problem;
     }
     TaskStatus shown = Disclosure.summary(task.status());

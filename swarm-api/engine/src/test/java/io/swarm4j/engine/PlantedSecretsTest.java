@@ -225,6 +225,7 @@ class PlantedSecretsTest {
     leaks.get("task errors").removeAll(PATHS);
     leaks.get("task errors").remove(OWN_WORDS);
     leaks.get("explanations").remove(OWN_WORDS);
+    assertThat(leaks.get("explanations").remove("output of a check")).isTrue();
     for (String withVolumes : List.of("history", "events")) {
       leaks.get(withVolumes).remove("Mount.source"); // the name of a volume
     }

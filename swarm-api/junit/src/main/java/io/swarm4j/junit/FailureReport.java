@@ -32,7 +32,7 @@ final class FailureReport {
   private record Line(Instant at, String text) {}
 
   /** Records the swarm's state and history as they are now. */
-  FailureReport(Swarm swarm, Instant start, List<Faults.Event> faults) {
+  FailureReport(Swarm swarm, Instant start, List<Faults.Event> faults, List<?> warnings) {
     this.start = start;
     this.failed = swarm.time().now();
     this.faults = faults;
@@ -43,6 +43,7 @@ final class FailureReport {
         .sorted()
         .forEach(account -> state.addAll(account.lines().toList()));
     view.nodes().stream().map(FailureReport::describe).sorted().forEach(state::add);
+    warnings.forEach(warning -> state.add("warning: " + warning));
   }
 
   private static String describe(Node node) {

@@ -28,9 +28,11 @@ final class RealSwarm implements AutoCloseable {
   private final @Nullable StackFile stack;
   private final @Nullable Faults faults;
   private final TaskLogs logs;
+  private final FixedPorts ports;
   private volatile Instant testStart;
 
-  private RealSwarm(Swarm swarm, @Nullable StackFile stack) {
+  private RealSwarm(Swarm swarm, @Nullable StackFile stack, FixedPorts ports) {
+    this.ports = ports;
     this.swarm = swarm;
     this.stack = stack;
     this.faults = faultsOf(swarm);
@@ -64,8 +66,11 @@ final class RealSwarm implements AutoCloseable {
     TestPrograms.of(test, stack).forEach(builder::image);
     stack.ifPresent(file -> builder.standIns(file.stack()).publishOnLocalhost(file.isProject()));
     SwarmRun.setup(test).inJvm(builder);
-    RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null));
+    RealSwarm started = new RealSwarm(builder.start(), stack.orElse(null), new FixedPorts(context));
     try {
+      stack
+          .filter(StackFile::isProject)
+          .ifPresent(file -> started.ports.acquire(file, context.getUniqueId()));
       stack.ifPresent(file -> file.deploy(started.swarm));
       if (started.faults != null) {
         started.logs.follow();
@@ -112,7 +117,11 @@ final class RealSwarm implements AutoCloseable {
     String text;
     try {
       FailureReport report =
-          new FailureReport(swarm, testStart, faults == null ? List.of() : faults.timeline());
+          new FailureReport(
+              swarm,
+              testStart,
+              faults == null ? List.of() : faults.timeline(),
+              stack == null ? List.of() : stack.stack().warnings());
       List<List<LogEntry>> lines = readLogs(failure);
       text = report.summary(lines) + "\n  " + write(report, failure, lines, context);
     } catch (RuntimeException unavailable) {
@@ -169,8 +178,10 @@ final class RealSwarm implements AutoCloseable {
 
   @Override
   public void close() {
-    logs.close();
-    swarm.close();
+    try (ports) {
+      logs.close();
+      swarm.close();
+    }
   }
 
   /** Carries the report in a failure's stack trace. */

@@ -8,6 +8,7 @@ import io.swarm4j.model.RestartPolicy.RestartCondition;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.Disclosure;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -73,6 +74,14 @@ record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit)
                   task.withRestart(
                       task.effectiveRestart().withCondition(RestartCondition.ON_FAILURE)));
         });
+    if (kind == SwarmTest.Kind.IN_JVM) {
+      services.replaceAll(
+          service -> {
+            Map<String, String> labels = new HashMap<>(service.labels());
+            labels.put(Disclosure.TEST_LABEL, "");
+            return service.withLabels(labels);
+          });
+    }
     return new Stack(
         stack.name(),
         services,

@@ -21,6 +21,9 @@ public final class Disclosure {
   /** What stands in place of a value. */
   public static final String HIDDEN = "(hidden)";
 
+  /** The label of a service in a test, whose errors and explanations hide only secrets. */
+  public static final String TEST_LABEL = "io.swarm4j.test";
+
   /** Fields whose text is shown everywhere; a type alone stands for all its fields. */
   private static final Set<String> SHOWN =
       Set.of(

@@ -95,7 +95,7 @@ final class Quotations {
   void find(String name, String value) {
     String chars = Letters.of(value, false).chars();
     if (chars.length() < PART) {
-      findWhole(name, value.strip(), chars);
+      findWhole(name, value);
       return;
     }
     long window = 0;
@@ -109,7 +109,10 @@ final class Quotations {
     }
   }
 
-  private void findWhole(String name, String value, String chars) {
+  /** Marks where the text has all of a value as words of their own. */
+  void findWhole(String name, String whole) {
+    String value = whole.strip();
+    String chars = Letters.of(value, false).chars();
     if (chars.length() >= SHORTEST) {
       String all = letters.chars();
       for (int at = all.indexOf(chars); at >= 0; at = all.indexOf(chars, at + 1)) {
@@ -128,9 +131,13 @@ final class Quotations {
   }
 
   private void markWord(String name, int from, int to) {
-    if (!isLetter(from - 1) && !isLetter(to)) {
+    if (!continuesWord(from - 1, -1) && !continuesWord(to, 1)) {
       mark(name, from, to);
     }
+  }
+
+  private boolean continuesWord(int at, int direction) {
+    return isLetter(at) || (isLetter(at + direction) && text.charAt(at) == '_');
   }
 
   private boolean isLetter(int at) {

@@ -3,7 +3,9 @@ package io.swarm4j.model.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Dependency;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Quota;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.TaskStatus;
@@ -19,11 +21,13 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces hidden values, and parts of them, by their names in text that others wrote, such as the
- * error of a runtime. {@link Quotations} says what counts as a part. Not thread-safe.
+ * error of a runtime. A secret is also found in {@linkplain Quotations parts}; any other value only
+ * whole, and in those parts that are {@link LikelySecrets}. Not thread-safe.
  */
 public final class Redactor {
 
@@ -37,19 +41,35 @@ public final class Redactor {
   private static final String CUT = " ... (cut)";
 
   private final List<Map.Entry<String, String>> values = new ArrayList<>();
+  private final List<Map.Entry<String, String>> wholeValues = new ArrayList<>();
   private final List<String> shown = new ArrayList<>();
+  private boolean onlySecrets;
 
   /** For explanations: knows all hidden values of a spec. */
   public static Redactor of(ServiceSpec spec) {
+    return of(spec, Disclosure::shows);
+  }
+
+  private static Redactor of(ServiceSpec spec, Predicate<RecordComponent> shows) {
+    Redactor redactor = ofImage(spec);
+    redactor.collect("", spec, false, shows);
+    return redactor;
+  }
+
+  /** For the values that the image of a service has; knows none yet. */
+  public static Redactor ofImage(ServiceSpec spec) {
     Redactor redactor = new Redactor();
-    redactor.collect("", spec, false, Disclosure::shows);
+    redactor.onlySecrets = spec.labels().containsKey(Disclosure.TEST_LABEL);
+    String stack = spec.labels().get(Quota.NAMESPACE) + "_";
+    Stream.concat(Stream.of(spec.name()), spec.task().dependsOn().stream().map(Dependency::service))
+        .map(name -> name.startsWith(stack) ? name.substring(stack.length()) : name)
+        .forEach(redactor.shown::add);
     return redactor;
   }
 
   /** For the error of a task, which may also name its program and its paths. */
   public static Redactor ofTaskErrors(ServiceSpec spec) {
-    Redactor redactor = new Redactor();
-    redactor.collect("", spec, false, Disclosure::quotes);
+    Redactor redactor = of(spec, Disclosure::quotes);
     ContainerSpec container = spec.task().container();
     List<String> words = container.command().isEmpty() ? container.args() : container.command();
     if (!words.isEmpty() && PROGRAM.matcher(words.get(0)).matches()) {
@@ -79,12 +99,15 @@ public final class Redactor {
           });
     } else if (value instanceof Collection<?> collection) {
       collection.forEach(each -> collect(path, each, isShown, shows));
+      if (!isShown) {
+        hideOptions(path, collection);
+      }
     } else if (isShown) {
       shown.add(value.toString());
     } else {
       // A placeholder names a value; what it stands for is hidden under its own name.
       for (String literal : PLACEHOLDER.split(value.toString(), -1)) {
-        hide(path, literal);
+        hideValue(path, literal);
       }
     }
   }
@@ -99,12 +122,55 @@ public final class Redactor {
     }
   }
 
-  /** Adds the content of a secret or config. */
+  /** Adds the content of a secret. */
   public Redactor hide(String name, Payload content) {
     return hide(name, new String(content.bytes(), UTF_8));
   }
 
-  /** Adds a value. */
+  /** Adds a value that is not known to be a secret, such as that of a variable. */
+  public Redactor hideValue(String name, String value) {
+    List<String> credentials =
+        LikelySecrets.isName(name) ? List.of(value) : LikelySecrets.credentials(value);
+    credentials.forEach(credential -> hideCredential(name, credential));
+    if (!onlySecrets) {
+      wholeValues.add(Map.entry(name, value));
+      LikelySecrets.randomParts(value).forEach(part -> hide(name, part));
+    }
+    return this;
+  }
+
+  /** Adds what may be secret in the arguments of an image, which are mostly its own words. */
+  public Redactor hideArguments(String name, List<String> words) {
+    for (String word : words) {
+      LikelySecrets.credentials(word).forEach(credential -> hideCredential(name, credential));
+      if (!onlySecrets && !word.matches("(?s).*[\\s/].*")) {
+        LikelySecrets.randomParts(word).forEach(part -> hide(name, part));
+      }
+    }
+    hideOptions(name, words);
+    return this;
+  }
+
+  /** Adds the words that follow options such as {@code --password}. */
+  private void hideOptions(String name, Collection<?> words) {
+    String before = "";
+    for (Object each : words) {
+      if (each instanceof String word) {
+        if (before.matches("-[\\w.-]+") && LikelySecrets.isName(before) && !word.startsWith("-")) {
+          hideCredential(name, word);
+        }
+        before = word;
+      }
+    }
+  }
+
+  /** In a test, a password such as {@code postgres} is no secret, but a word that causes need. */
+  private void hideCredential(String name, String value) {
+    (onlySecrets ? LikelySecrets.randomParts(value) : List.of(value))
+        .forEach(part -> hide(name, part));
+  }
+
+  /** Adds a secret. */
   public Redactor hide(String name, String value) {
     values.add(Map.entry(name, value));
     return this;
@@ -115,7 +181,7 @@ public final class Redactor {
     variables.forEach(
         (name, value) -> {
           shown.add(name);
-          hide("task.container.env." + name, value);
+          hideValue("task.container.env." + name, value);
         });
     return this;
   }
@@ -134,9 +200,13 @@ public final class Redactor {
     Quotations quotations = new Quotations(text);
     Set<String> known = new HashSet<>(shown);
     for (Map.Entry<String, String> value : values) {
-      if (!known.contains(
-          value.getValue())) { // such as the label in which a stack repeats the image
+      if (!known.contains(value.getValue())) { // such as a label that repeats the image
         quotations.find(value.getKey(), value.getValue());
+      }
+    }
+    for (Map.Entry<String, String> value : wholeValues) {
+      if (!known.contains(value.getValue())) {
+        quotations.findWhole(value.getKey(), value.getValue());
       }
     }
     if (quotations.isEmpty()) {

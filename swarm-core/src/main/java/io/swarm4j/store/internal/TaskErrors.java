@@ -2,10 +2,12 @@ package io.swarm4j.store.internal;
 
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Reason;
 import io.swarm4j.model.SecretReference;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.Disclosure;
@@ -13,6 +15,7 @@ import io.swarm4j.model.internal.Printable;
 import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.store.State;
 import io.swarm4j.store.VersionedNames;
+import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -21,6 +24,8 @@ import java.util.function.Function;
  * task is no longer among them, only the {@linkplain Disclosure#summary summary} is left.
  */
 public final class TaskErrors {
+
+  private static final int MAX_CHECK_OUTPUT = 400;
 
   private TaskErrors() {}
 
@@ -34,6 +39,26 @@ public final class TaskErrors {
     TaskStatus status = Disclosure.withoutCheckOutput(redacted(state, task, Redactor::of));
     String line = Printable.line(status.err());
     return line.equals(status.err()) ? status : status.withErr(line);
+  }
+
+  /** What the last health check of a task has printed, if it has failed; on one line. */
+  public static String checkOutput(State state, Task task) {
+    TaskStatus status = task.status();
+    String output = "";
+    if (status.reason() instanceof Reason.Unhealthy unhealthy) {
+      output = unhealthy.detail();
+    } else if (status.reason() instanceof Reason.AwaitingHealth && status.health() != null) {
+      List<TaskHealth.Result> log = status.health().log();
+      boolean failed = !log.isEmpty() && log.get(log.size() - 1).exitCode() != 0;
+      output = failed ? log.get(log.size() - 1).output() : "";
+    }
+    if (output.isBlank()) {
+      return "";
+    }
+    Task printed = task.withStatus(status.withErr(output.strip()));
+    String line = Printable.line(redacted(state, printed, Redactor::of).err());
+    int from = Math.max(0, line.length() - MAX_CHECK_OUTPUT);
+    return (from == 0 ? "" : "... ") + line.substring(from);
   }
 
   private static TaskStatus redacted(

@@ -73,6 +73,30 @@ class RedactorTest {
                 + " (hidden: task.container.mounts.source) at /data");
   }
 
+  static Stream<Arguments> variables() {
+    return Stream.of(
+        Arguments.of("DB", "payments", "table payments_2024 is missing", false, false),
+        Arguments.of("URL", "jdbc:h2:tcp://db/payments", "no schema payments", false, false),
+        Arguments.of("MODE", "swordfish", "bad mode swordfish", true, false),
+        Arguments.of("URL", "db://ann:swordfish@db", "swordfish is wrong", true, false),
+        Arguments.of("URL", "db://ann:Kq93TzLw@db", "Kq93TzLw is wrong", true, true),
+        Arguments.of("OPTS", "-v --password swordfish", "swordfish is wrong", true, false),
+        Arguments.of("DSN", "https://host/Kq93TzLw5b", "got Kq93Tz...", true, false),
+        Arguments.of("DB_PASSWORD", "postgres", "no role postgres_1", true, false),
+        Arguments.of("DB_PASSWORD", "Kq93TzLw5b", "got Kq93Tz...", true, true));
+  }
+
+  @ParameterizedTest
+  @MethodSource("variables")
+  void ordinaryWordsOfAValueStayReadable(
+      String name, String value, String text, boolean hidden, boolean hiddenInTests) {
+    ServiceSpec spec = spec(ContainerSpec.of("app").withEnv(Map.of(name, value)));
+    ServiceSpec inTest = spec.withLabels(Map.of(Disclosure.TEST_LABEL, ""));
+
+    assertThat(Redactor.of(spec).redact(text).contains("(hidden")).isEqualTo(hidden);
+    assertThat(Redactor.of(inTest).redact(text).contains("(hidden")).isEqualTo(hiddenInTests);
+  }
+
   @Test
   void aCommandLineInPlaceOfAProgramIsHidden() {
     ServiceSpec spec = spec(ContainerSpec.of("db").withArgs(List.of("mysql -pswordfish")));

@@ -92,12 +92,12 @@ public final class Troubles {
     proven = proven && !Tally.provenAt(view, service, tasks, steady).isAfter(now);
     if (failed != null && !proven) {
       TaskStatus shown = TaskErrors.forExplanation(view, failed);
-      add(failed.withStatus(shown), WaitReasons.error(shown));
+      add(failed.withStatus(shown), WaitReasons.error(shown) + checkOutput(failed));
     }
     for (Task task : tasks) {
       if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
         if (!task.status().isServing()) {
-          add(task, waits.of(task));
+          add(task, waits.of(task) + checkOutput(task));
         } else if (!Tally.runs(view, service, task)) {
           add(task, superseded(task));
         } else if (!proven) {
@@ -106,6 +106,11 @@ public final class Troubles {
         }
       }
     }
+  }
+
+  private String checkOutput(Task task) {
+    String output = TaskErrors.checkOutput(view, task);
+    return output.isEmpty() ? "" : "; its health check says: " + output;
   }
 
   private String superseded(Task task) {

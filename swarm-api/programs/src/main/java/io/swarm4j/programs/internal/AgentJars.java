@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
+import java.nio.ByteBuffer;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
-import net.bytebuddy.ClassFileVersion;
 import net.bytebuddy.dynamic.ClassFileLocator;
 
 /**
@@ -27,6 +27,9 @@ import net.bytebuddy.dynamic.ClassFileLocator;
 final class AgentJars {
   /** The oldest Java that the agent's own classes run on. */
   private static final int OLDEST = 17;
+
+  /** Where a class file has it. */
+  private static final int MAJOR_VERSION = 6;
 
   private static final List<String> CLASSES =
       List.of(
@@ -82,9 +85,8 @@ final class AgentJars {
       throw new IOException("it needs the module java.instrument");
     }
     ClassFileLocator classes = new BaseModule(image.getPath("/modules/java.base"));
-    int version =
-        ClassFileVersion.ofClassFile(classes.locate(Object.class.getName()).resolve())
-            .getJavaVersion();
+    byte[] object = classes.locate(Object.class.getName()).resolve();
+    int version = ByteBuffer.wrap(object).getShort(MAJOR_VERSION) - ProgramTask.CLASS_FILE_OFFSET;
     if (version < OLDEST) {
       throw new IOException("it needs Java " + OLDEST + " or later, not " + version);
     }

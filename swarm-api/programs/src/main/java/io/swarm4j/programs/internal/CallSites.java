@@ -9,6 +9,7 @@ import io.swarm4j.programs.internal.agent.Names;
 import io.swarm4j.programs.internal.agent.Premain;
 import io.swarm4j.programs.internal.agent.Sockets;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,9 +35,13 @@ import net.bytebuddy.pool.TypePool;
  * neither loads Byte Buddy nor waits for it.
  */
 final class CallSites {
+  /** Where a class file has its minor and major version. */
+  private static final int VERSION = 4;
+
   private static final String RESOLVER_PROVIDER = "java.net.spi.InetAddressResolverProvider";
   private static final String RESOLVER = "java.net.spi.InetAddressResolver";
 
+  private final ClassFileLocator original;
   private final ClassFileLocator classes;
   private final TypePool types;
   private final ByteBuddy byteBuddy =
@@ -52,9 +57,27 @@ final class CallSites {
    */
   private record Call(String callers, String called, Class<?> agent, String hook) {}
 
+  /** Byte Buddy refuses versions that it does not know, although the format is the same. */
+  private record AsJava17(ClassFileLocator classes) implements ClassFileLocator {
+    @Override
+    public Resolution locate(String name) throws IOException {
+      Resolution found = classes.locate(name);
+      if (!found.isResolved()) {
+        return found;
+      }
+      ByteBuffer bytes = ByteBuffer.allocate(found.resolve().length).put(found.resolve());
+      return new Resolution.Explicit(
+          bytes.putInt(VERSION, ClassFileVersion.JAVA_V17.getMajorVersion()).array());
+    }
+
+    @Override
+    public void close() {}
+  }
+
   private CallSites(ClassFileLocator classes) {
-    this.classes = classes;
-    this.types = TypePool.Default.WithLazyResolution.of(classes);
+    this.original = classes;
+    this.classes = new AsJava17(classes);
+    this.types = TypePool.Default.WithLazyResolution.of(this.classes);
   }
 
   /**
@@ -70,7 +93,7 @@ final class CallSites {
     return jdk.entries;
   }
 
-  private void sockets() {
+  private void sockets() throws IOException {
     replace(
         Premain.ALWAYS,
         "sun.nio.ch.Net",
@@ -134,7 +157,7 @@ final class CallSites {
     entries.put("META-INF/services/" + RESOLVER_PROVIDER, name.getBytes(StandardCharsets.UTF_8));
   }
 
-  private void replace(String folder, String type, List<Call> calls) {
+  private void replace(String folder, String type, List<Call> calls) throws IOException {
     DynamicType.Builder<?> builder = byteBuddy.decorate(types.describe(type).resolve(), classes);
     List<Call> unseen = new ArrayList<>(calls);
     for (Call call : calls) {
@@ -149,6 +172,8 @@ final class CallSites {
     if (!unseen.isEmpty()) {
       throw new IllegalStateException("its " + type + " does not call " + unseen.get(0).called());
     }
+    System.arraycopy(
+        original.locate(type).resolve(), VERSION, instrumented, VERSION, Integer.BYTES);
     entries.put(folder + type, instrumented);
   }
 

@@ -8,6 +8,7 @@ import io.swarm4j.internal.ProgramSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.RestartPolicy;
 import io.swarm4j.model.internal.ComposeProject;
+import io.swarm4j.model.internal.Redactor;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.programs.internal.agent.Premain;
 import io.swarm4j.programs.internal.agent.Settings;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -39,7 +41,7 @@ final class ProgramTask implements TaskExtension {
       Pattern.compile("class file version (\\d+)\\.\\d+\\), this version .* up to (\\d+)\\.");
 
   /** A class file's version less this is that of its Java. */
-  private static final int CLASS_FILE_OFFSET = 44;
+  static final int CLASS_FILE_OFFSET = 44;
 
   private static final String TELL_ADDRESS =
       "have it listen on ${address} and ${port}, since tasks share this machine";
@@ -71,6 +73,7 @@ final class ProgramTask implements TaskExtension {
   private final @Nullable AgentServer agent;
 
   private final boolean serves;
+  private final Redactor redactor;
   private final LastLines lastLines = new LastLines();
   private volatile Consumer<Reason> progress = reason -> {};
   private volatile @Nullable Process leader;
@@ -92,6 +95,7 @@ final class ProgramTask implements TaskExtension {
     this.host = host;
     this.time = host.time();
     this.invocation = Invocation.of(image, context.service());
+    this.redactor = redactor(context, invocation.program());
     this.paths = new TaskPaths(context, folder);
     this.commands = new ImageCommands(image.commands(), folder);
     this.temporary = host.shortPaths().of(Folders.createPrivate(folder.resolve("tmp")));
@@ -120,6 +124,23 @@ final class ProgramTask implements TaskExtension {
             && (declared
                 || !context.service().task().container().exposedPorts().isEmpty()
                 || !context.service().endpoint().ports().isEmpty());
+  }
+
+  private static Redactor redactor(TaskContext context, ProgramSpec program) {
+    List<String> words = new ArrayList<>(program.words().subList(1, program.words().size()));
+    words.addAll(program.args());
+    Redactor redactor =
+        Redactor.ofImage(context.service())
+            .hideArguments("program.args", words)
+            .hideArguments("program.jvmOptions", program.jvmOptions());
+    new TreeMap<>(program.env())
+        .forEach((name, value) -> redactor.hideValue("program.env." + name, value));
+    return redactor;
+  }
+
+  @Override
+  public String redact(String output) {
+    return redactor.redact(output);
   }
 
   private boolean restartsAlways() {
@@ -190,12 +211,17 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public String expand(String text, Map<String, String> env) {
-    return ofMachine.contains(text) ? text : paths.expand(text, env);
+    String own =
+        ComposeProject.includes(context.service()) ? DeveloperTools.onOwnAddress(text) : text;
+    return ofMachine.contains(text) ? text : paths.expand(own, env);
   }
 
   @Override
   public List<String> command(List<String> words) {
     List<String> all = new ArrayList<>(words);
+    if (invocation.isJava()) {
+      all.addAll(1, DeveloperTools.options(context));
+    }
     all.addAll(1, jvmOptions);
     return all;
   }
@@ -249,7 +275,8 @@ final class ProgramTask implements TaskExtension {
     }
     nextReport = time.now().plus(patience);
     List<Integer> others = network.ports();
-    String text = (others.isEmpty() ? "" : "it has opened " + others + ", and ") + lastLines;
+    String text =
+        (others.isEmpty() ? "" : "it has opened " + others + ", and ") + redact("" + lastLines);
     if (!text.equals(reported)) { // each report is a write to the swarm's state
       reported = text;
       patience = patience.multipliedBy(2);
@@ -286,7 +313,7 @@ final class ProgramTask implements TaskExtension {
     String lines = lastLines.toString();
     String known = daemon ? DAEMON : cause(lines, early);
     String cause = known.isEmpty() && exit.code() == 0 ? "the program has ended at once" : known;
-    String text = (cause.isEmpty() ? "" : cause + "; ") + lines;
+    String text = (cause.isEmpty() ? "" : cause + "; ") + redact(lines);
     return exit.code() == 0
         ? new Exit(0, false, text, new Reason.StartFailed(cause))
         : new Exit(exit.code(), false, text);

@@ -1,0 +1,106 @@
+package io.swarm4j.junit;
+
+import io.swarm4j.internal.Closeables;
+import io.swarm4j.model.PortSpec;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+
+/**
+ * Lets tests that run in parallel, in this JVM or in others, take turns at fixed ports of
+ * localhost. A test that gets no turn continues, and reports the port as taken.
+ */
+final class FixedPorts implements AutoCloseable {
+  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final long MAX_PAUSES = Duration.ofMinutes(10).dividedBy(PAUSE);
+
+  /**
+   * The tests of this JVM that have ports, because closing any channel of a file ends all locks of
+   * this JVM on it.
+   */
+  private record Holders(Map<Integer, String> byPort) {}
+
+  private final Map<Integer, String> holders;
+  private final List<Integer> held = new ArrayList<>();
+  private final List<FileChannel> files = new ArrayList<>();
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  FixedPorts(ExtensionContext context) {
+    this.holders =
+        context
+            .getRoot()
+            .getStore(Namespace.create(FixedPorts.class))
+            .getOrComputeIfAbsent(
+                Holders.class, any -> new Holders(new ConcurrentHashMap<>()), Holders.class)
+            .byPort();
+  }
+
+  /** Waits for the turn of a test at the ports of its file. */
+  void acquire(StackFile file, String test) {
+    List<Integer> ports =
+        file.stack().services().stream()
+            .flatMap(service -> service.endpoint().ports().stream())
+            .map(PortSpec::published)
+            .filter(port -> port != 0)
+            .distinct()
+            .sorted()
+            .toList();
+    try {
+      for (int port : ports) {
+        acquire(port, test);
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    } catch (IOException | OverlappingFileLockException noLock) {
+      // the ports may be free all the same
+    }
+  }
+
+  private void acquire(int port, String test) throws IOException, InterruptedException {
+    for (int pauses = 0; holders.putIfAbsent(port, test) != null; pauses++) {
+      boolean enclosing = test.startsWith(holders.getOrDefault(port, "none") + "/");
+      if (enclosing || !pause(pauses)) {
+        return;
+      }
+    }
+    held.add(port);
+    String name = "swarm4j-port-" + port + "-" + System.getProperty("user.name") + ".lock";
+    FileChannel lock =
+        FileChannel.open(
+            Path.of("/tmp", name),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE,
+            LinkOption.NOFOLLOW_LINKS);
+    files.add(lock);
+    for (int pauses = 0; lock.tryLock() == null; pauses++) {
+      if (!pause(pauses)) {
+        return;
+      }
+    }
+  }
+
+  /** Returns whether another attempt is to follow. */
+  private boolean pause(int before) throws InterruptedException {
+    return before < MAX_PAUSES && !closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    files.forEach(Closeables::quietly);
+    held.forEach(holders::remove);
+    held.clear();
+  }
+}
