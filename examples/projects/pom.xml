@@ -14,6 +14,7 @@
 
   <modules>
     <module>plain</module>
+    <module>everything</module>
     <module>modular</module>
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
