@@ -72,7 +72,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What Netty tells GraalVM's native-image, with the names that it has here -->
+        <!-- Netty's licence, and what Netty tells GraalVM's native-image, with the names that it has here -->
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
@@ -84,6 +84,7 @@
             <configuration>
               <target>
                 <property name="hints" value="${project.build.outputDirectory}/META-INF/native-image/io.swarm4j/swarm-network"/>
+                <copy file="${project.basedir}/../LICENSE" todir="${project.build.outputDirectory}/META-INF"/>
                 <delete dir="${hints}"/>
                 <copy todir="${hints}">
                   <zipfileset src="${io.netty:netty-common:jar}" includes="META-INF/native-image/**"/>

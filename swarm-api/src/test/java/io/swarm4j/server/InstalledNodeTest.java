@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.jar.Attributes.Name;
+import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -92,24 +94,58 @@ class InstalledNodeTest {
     return process;
   }
 
+  private static Path built() throws URISyntaxException {
+    return Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+  }
+
+  /** The archive of this build. */
+  static Path archive() throws URISyntaxException {
+    Path archive = Path.of(built().toString().replaceFirst("\\.jar$", "") + ".tar.gz");
+    Surroundings.require(Files.exists(archive), "the archive: run `./mvnw verify`");
+    return archive;
+  }
+
+  private void unpack() throws Exception {
+    List<String> tar =
+        List.of("tar", "-xzf", archive().toString(), "-C", home.toString(), "--strip-components=1");
+    assertThat(start(tar).waitFor()).isZero();
+  }
+
+  @Test
+  void theArchiveHasTheNoticesOfAllCodeOfOthers() throws Exception {
+    unpack();
+
+    List<String> named =
+        Stream.of(Files.readString(home.resolve("THIRD-PARTY-NOTICES")).split("\\s+"))
+            .filter(word -> word.matches("\\w.*-"))
+            .toList();
+    for (File file : home.resolve("lib").toFile().listFiles()) {
+      if (!file.getName().startsWith("swarm")) {
+        assertThat(named).as(file.getName()).anyMatch(file.getName()::startsWith);
+        continue;
+      }
+      try (JarFile jar = new JarFile(file)) {
+        List<String> entries = jar.stream().map(JarEntry::getName).toList();
+        if (entries.stream().anyMatch(entry -> entry.contains("/shaded/"))) {
+          assertThat(entries).as(file.getName()).contains("META-INF/LICENSE", "META-INF/NOTICE");
+        }
+      }
+    }
+  }
+
   @Test
   void theArchiveHasTheJarsOfTheBuildAndUsesNoOthers() throws Exception {
-    Path built = Path.of(Main.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    Path archive = Path.of(built.toString().replaceFirst("\\.jar$", "") + ".tar.gz");
-    Surroundings.require(Files.exists(archive), "the archive: run `./mvnw verify`");
     Path lib = home.resolve("lib");
     Files.writeString(lib.resolve("swarm-core-0.0.1.jar"), "left over, and not to be opened");
 
-    List<String> unpack =
-        List.of("tar", "-xzf", archive.toString(), "-C", home.toString(), "--strip-components=1");
-    assertThat(start(unpack).waitFor()).isZero();
+    unpack();
 
     try (JarFile launcher = new JarFile(lib.resolve("swarm4j.jar").toFile())) {
       String named = launcher.getManifest().getMainAttributes().getValue(Name.CLASS_PATH);
       assertThat(lib.toFile().list())
           .containsExactlyInAnyOrder((named + " swarm4j.jar swarm-core-0.0.1.jar").split(" "));
     }
-    assertThat(lib.resolve(built.getFileName())).hasSameBinaryContentAs(built);
+    assertThat(lib.resolve(built().getFileName())).hasSameBinaryContentAs(built());
     assertThat(start("--version").inputReader(UTF_8).readLine())
         .matches("swarm4j \\d+\\.\\d+\\.\\S+");
     aNodeRunsAsItsFileSaysUntilItIsToldToEnd();
