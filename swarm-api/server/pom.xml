@@ -180,5 +180,34 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <!-- A Debian package; needs dpkg-deb. -->
+      <id>deb</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>deb</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/src/main/deb/make-deb</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/${project.build.finalName}.tar.gz</argument>
+                    <argument>${project.version}</argument>
+                    <argument>${project.build.directory}/swarm4j_${project.version}_all.deb</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

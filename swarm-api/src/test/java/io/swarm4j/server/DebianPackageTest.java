@@ -1,0 +1,66 @@
+package io.swarm4j.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.testing.Surroundings;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The package in an overlay of this machine's root, with namespaces of its own. */
+@Tag("integration")
+class DebianPackageTest {
+  private static final String ENTER =
+      """
+      mount -t tmpfs tmpfs "$1/overlay"
+      cd "$1/overlay"
+      mkdir changes work root
+      mount -t overlay overlay -o lowerdir=/,upperdir=changes,workdir=work root
+      mount -t proc proc root/proc
+      mount -t tmpfs tmpfs root/run
+      mount --rbind /dev root/dev
+      cp ../*.deb root/run
+      exec chroot root sh -exc "$2"
+      """;
+
+  private static final String LIFE =
+      """
+      dpkg -i --force-depends /run/1.deb
+      grep -x User=swarm4j /lib/systemd/system/swarm4j.service
+      echo 'init = true' >> /etc/swarm4j/node.conf
+      runuser -u swarm4j -- swarm4j help
+      runuser -u swarm4j -- sh -c 'echo kept > /var/lib/swarm4j/state'
+      dpkg -i --force-depends /run/2.deb
+      grep -x -e 'init = true' /etc/swarm4j/node.conf
+      grep -x 'runtime = process' /etc/swarm4j/node.conf
+      touch /opt/swarm4j/lib/classes-1-2.jsa
+      dpkg --purge swarm4j
+      test ! -e /opt/swarm4j
+      echo "the data is $(cat /var/lib/swarm4j/state)"
+      """;
+
+  @Test
+  void anUpgradeKeepsTheSettingsAndAPurgeKeepsTheData(@TempDir Path folder) throws Exception {
+    Surroundings.require(
+        System.getProperty("user.name").equals("root") && Files.exists(Path.of("/usr/bin/dpkg")),
+        "root on Debian");
+    String make = InstalledNodeTest.ARCHIVE.resolveSibling("deb/make-deb").toString();
+    for (String version : new String[] {"1", "2"}) {
+      run(make, "" + InstalledNodeTest.archive(), version, folder + "/" + version + ".deb");
+    }
+    Files.createDirectory(folder.resolve("overlay"));
+
+    assertThat(run("unshare", "-mnpf", "sh", "-ec", ENTER, "sh", folder.toString(), LIFE))
+        .contains("the data is kept");
+  }
+
+  private static String run(String... command) throws Exception {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
+  }
+}
