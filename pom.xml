@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.swarm4j</groupId>
@@ -23,7 +24,7 @@
       <name>The Swarm4J maintainers</name>
     </developer>
   </developers>
-  <scm>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
     <connection>scm:git:${project.home}</connection>
     <url>${project.home}</url>
   </scm>
@@ -113,7 +114,6 @@
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <exec-plugin.version>3.6.4</exec-plugin.version>
     <forbiddenapis-plugin.version>3.11</forbiddenapis-plugin.version>
-    <gpg-plugin.version>3.2.8</gpg-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
     <japicmp-plugin.version>0.27.0</japicmp-plugin.version>
     <jar-plugin.version>3.4.2</jar-plugin.version>
@@ -918,10 +918,7 @@
       </properties>
     </profile>
     <profile>
-      <!--
-        What Maven Central asks for: sources, Javadoc, a bill of materials of the software, and signatures. See
-        CONTRIBUTING.md.
-      -->
+      <!-- What Maven Central asks for: sources, Javadoc and a bill of materials. .ci/release signs and checks them. -->
       <id>release</id>
       <build>
         <plugins>
@@ -929,16 +926,16 @@
             <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
-                <id>home-of-the-project</id>
+                <id>no-snapshots</id>
                 <goals>
                   <goal>enforce</goal>
                 </goals>
                 <configuration>
                   <rules>
-                    <requireProperty>
-                      <property>project.home</property>
-                      <message>A release says where its sources are: set the property project.home in pom.xml and swarm-api/bom/pom.xml.</message>
-                    </requireProperty>
+                    <requireReleaseDeps>
+                      <onlyWhenRelease>true</onlyWhenRelease>
+                      <message>A release cannot depend on a snapshot: name a released version in pom.xml.</message>
+                    </requireReleaseDeps>
                   </rules>
                 </configuration>
               </execution>
@@ -998,19 +995,6 @@
                 <phase>package</phase>
                 <goals>
                   <goal>makeBom</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <!-- with the key of whoever releases; -Dgpg.skip tries the rest -->
-            <artifactId>maven-gpg-plugin</artifactId>
-            <version>${gpg-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>signatures</id>
-                <goals>
-                  <goal>sign</goal>
                 </goals>
               </execution>
             </executions>
