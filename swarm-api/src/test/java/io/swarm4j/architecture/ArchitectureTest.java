@@ -77,6 +77,7 @@ class ArchitectureTest {
                     "com.github.dockerjava..",
                     "org.apache.ratis..",
                     "org.snakeyaml..")),
+        Rules.fewClassesLookBeyondAScope(),
 
         // what is stored
         Rules.storedTypesAreWrittenDown(),

@@ -13,9 +13,11 @@ import com.tngtech.archunit.lang.CompositeArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.swarm4j.dispatcher.Orphans;
+import io.swarm4j.internal.Host;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskStatus;
+import io.swarm4j.store.Confinement;
 import io.swarm4j.store.codec.RecordCodec;
 import org.jspecify.annotations.NullMarked;
 
@@ -157,6 +159,21 @@ final class Rules {
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
         .because(
             "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/architecture.md");
+  }
+
+  /** The state of all scopes must not reach a tenant, so each class that asks for it is listed. */
+  static ArchRule fewClassesLookBeyondAScope() {
+    return CompositeArchRule.of(
+            onlyCall(
+                "ScopedAccess|AdmissionChain|ReferenceWarnings|Review|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                Confinement.class,
+                "whole"))
+        .and(
+            onlyCall(
+                "Host|Registers|ControllerHost|Draft|NetworksApi|StoryPlatform",
+                Host.class,
+                "whole"))
+        .because("a new caller needs a review, and a row in ScopeWalkTest");
   }
 
   /** The model, the store and agents make tasks and their status without deciding for a manager. */

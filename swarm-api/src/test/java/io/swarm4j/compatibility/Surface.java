@@ -79,6 +79,7 @@ final class Surface {
     SortedMap<String, PublicType> types = new TreeMap<>();
     for (ClassFile each : classes.values()) {
       if (isVisible(each)) {
+        inheritHiddenMembers(each);
         types.put(
             each.name,
             new PublicType(
@@ -92,6 +93,17 @@ final class Surface {
       }
     }
     return types;
+  }
+
+  /** What a type inherits from one that is not public is its own for users. */
+  private void inheritHiddenMembers(ClassFile type) {
+    for (String name : type.supertypes) {
+      ClassFile parent = classes.get(name);
+      if (parent != null && !isVisible(parent)) {
+        type.members.addAll(parent.members);
+        type.exposures.addAll(parent.exposures);
+      }
+    }
   }
 
   private void addDirectory(Path root) throws IOException {

@@ -14,7 +14,6 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeId;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.model.Task;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -24,7 +23,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,22 +87,16 @@ public final class Confinement {
    * Those nodes must not reach a tenant.
    */
   public static View withNodes(View view) {
-    return view.confinement().isTenant()
-        ? view.under(new Confinement(view.confinedTo(), true))
-        : view;
+    return view.rule().isTenant() ? view.under(new Confinement(view.confinedTo(), true)) : view;
   }
 
   /** The services of all scopes that may hold one of some published ports. */
   public static List<Service> publishers(State state, Collection<Integer> ports) {
     State whole = whole(state);
-    ScopeTable table;
-    if (whole instanceof View view) {
-      table = view.tables().scopes();
-    } else if (whole instanceof StoreTransaction tx) {
-      table = tx.scopeTable();
-    } else {
+    if (!(whole instanceof StateReader reader)) {
       return whole.services();
     }
+    ScopeTable table = reader.objectTables().scopes();
     Set<Id> ids = new TreeSet<>();
     ports.forEach(port -> table.publishing(port).forEach(ids::add));
     return ids.stream().map(id -> (Service) Objects.requireNonNull(whole.object(id))).toList();
@@ -113,7 +105,7 @@ public final class Confinement {
   /** Everything that a named scope has but its tasks, which follow their services. */
   public static List<StoreObject> members(Transaction tx, String scope) {
     StoreTransaction whole = (StoreTransaction) whole(tx);
-    return whole.scopeTable().owned(scope, StoreObject.class, whole::object);
+    return whole.objectTables().scopes().owned(scope, StoreObject.class, whole::object);
   }
 
   /**
@@ -147,7 +139,7 @@ public final class Confinement {
     }
     View before = of(commit.before(), id);
     View after = of(commit.after(), id);
-    Confinement rule = (id == null || after.scope(id) != null ? after : before).confinement();
+    Confinement rule = (id == null || after.scope(id) != null ? after : before).rule();
     return new Commit(
         commit.revision(), commit.at(), List.of(), rule.changes(commit.changes()), before, after);
   }
@@ -203,15 +195,6 @@ public final class Confinement {
     return seen;
   }
 
-  /** The objects of a type, at a cost that follows the size of a named scope. */
-  <T extends StoreObject> List<T> owned(
-      Class<T> type, ScopeTable table, State whole, Supplier<List<T>> all) {
-    if (isTenant()) {
-      return table.owned(scope(), type, whole::object);
-    }
-    return table.isEmpty() ? all.get() : own(all.get());
-  }
-
   /** The scopes that are seen. */
   List<Scope> scopes(ScopeTable table) {
     List<Scope> seen = new ArrayList<>();
@@ -221,13 +204,6 @@ public final class Confinement {
       seen.add(Objects.requireNonNull(table.byName().get(scope())));
     }
     return seen;
-  }
-
-  /** The tasks of the services that a state shows. */
-  static List<Task> tasks(State confined) {
-    List<Task> tasks = new ArrayList<>();
-    confined.services().forEach(service -> tasks.addAll(confined.tasksOf(service.id())));
-    return tasks;
   }
 
   /** Those of some changes that make a difference to what is seen. */

@@ -38,7 +38,7 @@ public final class Rewind {
 
   private void advance() {
     Step step = steps.hasNext() ? steps.next() : null;
-    next = step != null && seen.confinement().isTenant() && step.revision() <= first ? null : step;
+    next = step != null && seen.rule().isTenant() && step.revision() <= first ? null : step;
   }
 
   /** The commit that is taken back next; null at the beginning of the history. */
@@ -78,7 +78,7 @@ public final class Rewind {
           "the history does not fit the state before revision " + step.revision(), garbage);
     }
     advance();
-    if (!seen.confinement().isNone()) {
+    if (!seen.rule().isNone()) {
       changes.removeIf(change -> !change.latest().scope().equals(seen.confinedTo()));
     }
     return changes;
@@ -86,7 +86,7 @@ public final class Rewind {
 
   /** A task, service or node as it was; null if it was not there. */
   public @Nullable StoreObject object(Id id) {
-    return seen.confinement().own(stored(id));
+    return seen.rule().own(stored(id));
   }
 
   private @Nullable StoreObject stored(Id id) {

@@ -3,40 +3,21 @@ package io.swarm4j.store;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterId;
-import io.swarm4j.model.Config;
-import io.swarm4j.model.ConfigId;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Internal;
 import io.swarm4j.model.Meta;
-import io.swarm4j.model.Network;
-import io.swarm4j.model.NetworkId;
-import io.swarm4j.model.Node;
-import io.swarm4j.model.NodeId;
 import io.swarm4j.model.NotFoundException;
 import io.swarm4j.model.RecordId;
-import io.swarm4j.model.Scope;
-import io.swarm4j.model.ScopeId;
-import io.swarm4j.model.Secret;
-import io.swarm4j.model.SecretId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceId;
-import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
-import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
-import io.swarm4j.model.UsageAccount;
-import io.swarm4j.model.UsageAccountId;
-import io.swarm4j.model.Volume;
-import io.swarm4j.model.VolumeId;
-import io.swarm4j.store.Tables.Name;
 import io.swarm4j.store.history.Chronicle;
 import io.swarm4j.store.history.Noted;
 import io.swarm4j.store.internal.EntrySize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * new view.
  */
 @Internal
-public final class StoreTransaction implements Transaction {
+public final class StoreTransaction extends StateReader implements Transaction {
   /** Bytes of secrets and configs, or of a bounded entry, from which a transaction is full. */
   private static final int FULL_PAYLOAD = 3 << 19; // 1.5 MiB
 
@@ -72,18 +53,8 @@ public final class StoreTransaction implements Transaction {
   private boolean bounded;
 
   private long entryBytes;
-  private Cluster cluster;
   private TaskTable tasks;
-  private PersistentMap<ServiceId, Service> services;
-  private PersistentMap<NodeId, Node> nodes;
-  private PersistentMap<NetworkId, Network> networks;
-  private PersistentMap<SecretId, Secret> secrets;
-  private PersistentMap<ConfigId, Config> configs;
-  private VolumeTable volumes;
-  private ScopeTable scopes;
-  private RecordTable records;
-  private PersistentMap<Name, Id> names;
-  private PersistentMap<UsageAccountId, UsageAccount> usage;
+  private ObjectTables objects;
   private @Nullable Meta lastMeta;
   private boolean deleted;
   private boolean touchedAgain;
@@ -111,18 +82,8 @@ public final class StoreTransaction implements Transaction {
     this.now = now;
     this.fullSize = fullSize;
     this.newMeta = new Meta(revision, now, now);
-    this.cluster = base.cluster();
     this.tasks = new TaskTable(base);
-    this.services = base.services();
-    this.nodes = base.nodes();
-    this.networks = base.networks();
-    this.secrets = base.secrets();
-    this.configs = base.configs();
-    this.volumes = base.volumes();
-    this.scopes = base.scopes();
-    this.records = base.records();
-    this.names = base.names();
-    this.usage = base.usage();
+    this.objects = base.objects();
   }
 
   /** The state that consists of the given objects as they stand. */
@@ -206,7 +167,7 @@ public final class StoreTransaction implements Transaction {
   /** A new task belongs to the scope of its service, anything else to the one that it names. */
   private Meta created(StoreObject object) {
     String scope = object.scope();
-    if (object instanceof Task task && !scopes.isEmpty()) {
+    if (object instanceof Task task && !objects.scopes().isEmpty()) {
       Service service = service(task.serviceId());
       scope = service == null ? scope : service.scope();
     }
@@ -267,34 +228,6 @@ public final class StoreTransaction implements Transaction {
   private void write(StoreObject object, @Nullable StoreObject before) {
     if (object instanceof Task task) {
       tasks.put(task);
-    } else if (object instanceof Service service) {
-      services = services.put(service.id(), service);
-      indexService(service, (Service) before);
-    } else if (object instanceof Node node) {
-      nodes = nodes.put(node.id(), node);
-    } else if (object instanceof UsageAccount account) {
-      usage = usage.put(account.id(), account);
-    } else if (object instanceof Network network) {
-      networks = networks.put(network.id(), network);
-      names = names.put(Name.of(network.scope(), Name.Kind.NETWORK, network.name()), network.id());
-    } else if (object instanceof Secret secret) {
-      secrets = secrets.put(secret.id(), secret);
-      Secret latest = in(secret.scope()).secretNamed(secret.spec().name());
-      if (latest == null || latest.version() <= secret.version()) {
-        names =
-            names.put(Name.of(secret.scope(), Name.Kind.SECRET, secret.spec().name()), secret.id());
-      }
-    } else if (object instanceof Config config) {
-      configs = configs.put(config.id(), config);
-      Config latest = in(config.scope()).configNamed(config.spec().name());
-      if (latest == null || latest.version() <= config.version()) {
-        names =
-            names.put(Name.of(config.scope(), Name.Kind.CONFIG, config.spec().name()), config.id());
-      }
-    } else if (object instanceof Volume volume) {
-      volumes = volumes.put(volume);
-    } else if (object instanceof Cluster written) {
-      cluster = written;
     }
     note(before, object);
   }
@@ -304,17 +237,7 @@ public final class StoreTransaction implements Transaction {
     deleted |= after == null;
     Change change = new Change(before, after);
     journal.add(change);
-    scopes = scopes.after(change);
-    records = records.after(change);
-  }
-
-  private void indexService(Service service, @Nullable Service before) {
-    Name name = Name.of(service.scope(), Name.Kind.SERVICE, service.name());
-    if (!service.isRemoved()) {
-      names = names.put(name, service.id());
-    } else if (before != null && service.id().equals(names.get(name))) {
-      names = names.remove(name);
-    }
+    objects = objects.after(change);
   }
 
   @Override
@@ -325,58 +248,16 @@ public final class StoreTransaction implements Transaction {
     }
     if (id instanceof TaskId task) {
       tasks.remove(task);
-    } else if (before instanceof Service service) {
-      services = services.remove(service.id());
-      forget(Name.Kind.SERVICE, service.name(), service);
-    } else if (id instanceof NodeId node) {
-      nodes = nodes.remove(node);
-    } else if (id instanceof UsageAccountId account) {
-      usage = usage.remove(account);
-    } else if (before instanceof Network network) {
-      networks = networks.remove(network.id());
-      forget(Name.Kind.NETWORK, network.name(), network);
-    } else if (before instanceof Secret secret) {
-      secrets = secrets.remove(secret.id());
-      if (forget(Name.Kind.SECRET, secret.spec().name(), secret) && secret.version() > 1) {
-        in(secret.scope()).secrets().stream()
-            .filter(other -> other.spec().name().equalsIgnoreCase(secret.spec().name()))
-            .max(Comparator.comparingInt(Secret::version))
-            .ifPresent(latest -> remember(Name.Kind.SECRET, latest.spec().name(), latest));
-      }
-    } else if (before instanceof Config config) {
-      configs = configs.remove(config.id());
-      if (forget(Name.Kind.CONFIG, config.spec().name(), config) && config.version() > 1) {
-        in(config.scope()).configs().stream()
-            .filter(other -> other.spec().name().equalsIgnoreCase(config.spec().name()))
-            .max(Comparator.comparingInt(Config::version))
-            .ifPresent(latest -> remember(Name.Kind.CONFIG, latest.spec().name(), latest));
-      }
-    } else if (id instanceof VolumeId volume) {
-      volumes = volumes.remove(volume);
     } else if (before instanceof Cluster) {
       throw new IllegalArgumentException("the cluster object cannot be deleted");
     }
     note(before, null);
   }
 
-  /** Whether the name stood for the object until now. */
-  private boolean forget(Name.Kind kind, String name, StoreObject object) {
-    Name key = Name.of(object.scope(), kind, name);
-    boolean meant = object.id().equals(names.get(key));
-    if (meant) {
-      names = names.remove(key);
-    }
-    return meant;
-  }
-
-  private void remember(Name.Kind kind, String name, StoreObject object) {
-    names = names.put(Name.of(object.scope(), kind, name), object.id());
-  }
-
   /** Applies an entry that a leader made, as it stands. */
   void replay(LogEntry entry) {
     for (StoreObject object : entry.puts()) {
-      StoreObject before = object instanceof Cluster ? cluster : object(object.id());
+      StoreObject before = object(object.id());
       StoreObject after =
           object instanceof Service service && before instanceof Service earlier
               ? service.sharingSpecsOf(earlier)
@@ -452,7 +333,7 @@ public final class StoreTransaction implements Transaction {
 
   /** The state that a committed transaction leads to, with the transaction in its history. */
   View result(List<Change> net, List<Authored> by) {
-    Duration age = cluster.spec().historyAge();
+    Duration age = cluster().spec().historyAge();
     if (age.isZero()) {
       return result(Chronicle.EMPTY);
     }
@@ -460,22 +341,13 @@ public final class StoreTransaction implements Transaction {
     if (noted.changes().isEmpty()) {
       return result();
     }
-    long size = cluster.spec().historyBytes();
+    long size = cluster().spec().historyBytes();
     return result(base.chronicle().and(revision, now, by, noted, age, size));
   }
 
   @SuppressWarnings("ReferenceEquality") // a table that was not written is the same one
   private boolean hasWrittenTasksOnly() {
-    return cluster == base.cluster()
-        && services == base.services()
-        && nodes == base.nodes()
-        && usage == base.usage()
-        && networks == base.networks()
-        && secrets == base.secrets()
-        && configs == base.configs()
-        && volumes == base.volumes()
-        && scopes == base.scopes()
-        && records == base.records();
+    return objects == base.objects();
   }
 
   /** An earlier state, made of a later one and the objects that differ. */
@@ -496,23 +368,7 @@ public final class StoreTransaction implements Transaction {
   private View result(Chronicle chronicle) {
     TaskTable.Frozen frozen = tasks.freeze();
     return new View(
-        new Tables(
-            revision,
-            cluster,
-            frozen.tasks(),
-            services,
-            nodes,
-            networks,
-            secrets,
-            configs,
-            volumes,
-            scopes,
-            records,
-            frozen.slots(),
-            frozen.onNode(),
-            names,
-            usage,
-            chronicle));
+        new Tables(revision, objects, frozen.tasks(), frozen.slots(), frozen.onNode(), chronicle));
   }
 
   /** A point to which {@link #rollback} returns. */
@@ -528,18 +384,8 @@ public final class StoreTransaction implements Transaction {
   /** Undoes all that was written since {@code savepoint}. */
   public void rollback(Savepoint savepoint) {
     Tables to = savepoint.state.tables();
-    cluster = to.cluster();
     tasks = new TaskTable(to);
-    services = to.services();
-    nodes = to.nodes();
-    networks = to.networks();
-    secrets = to.secrets();
-    configs = to.configs();
-    volumes = to.volumes();
-    scopes = to.scopes();
-    records = to.records();
-    names = to.names();
-    usage = to.usage();
+    objects = to.objects();
     List<Change> undone = journal.subList(savepoint.journalSize, journal.size());
     if (bounded) {
       undone.forEach(change -> entryBytes -= growth(change));
@@ -567,223 +413,38 @@ public final class StoreTransaction implements Transaction {
 
   @Override
   public Transaction in(String scope) {
-    return scope.isEmpty() && scopes.isEmpty()
+    return scope.isEmpty() && objects.scopes().isEmpty()
         ? this
         : new ScopedTransaction(this, Confinement.to(scope));
   }
 
-  ScopeTable scopeTable() {
-    return scopes;
-  }
-
-  VolumeTable volumeTable() {
-    return volumes;
-  }
-
-  @Nullable Id named(Name name) {
-    return names.get(name);
+  @Override
+  Confinement rule() {
+    return Confinement.NONE;
   }
 
   @Override
-  public @Nullable Scope scope(ScopeId id) {
-    return scopes.byId().get(id);
+  ObjectTables objectTables() {
+    return objects;
   }
 
   @Override
-  public @Nullable Scope scopeNamed(String name) {
-    return scopes.byName().get(name);
-  }
-
-  @Override
-  public List<Scope> scopes() {
-    return listed(scopes.byId());
-  }
-
-  @Override
-  public Cluster cluster() {
-    return cluster;
+  TaskIndex taskIndex() {
+    return tasks;
   }
 
   @Override
   public @Nullable StoreObject object(Id id) {
-    return id instanceof ClusterId ? cluster : Transaction.super.object(id);
-  }
-
-  @Override
-  public @Nullable Task task(TaskId id) {
-    return tasks.get(id);
-  }
-
-  @Override
-  public @Nullable Service service(ServiceId id) {
-    return services.get(id);
-  }
-
-  @Override
-  public @Nullable Node node(NodeId id) {
-    return nodes.get(id);
-  }
-
-  @Override
-  public @Nullable Network network(NetworkId id) {
-    return networks.get(id);
-  }
-
-  @Override
-  public @Nullable Secret secret(SecretId id) {
-    return secrets.get(id);
-  }
-
-  @Override
-  public @Nullable Config config(ConfigId id) {
-    return configs.get(id);
-  }
-
-  @Override
-  public @Nullable Service serviceNamed(String name) {
-    return named(Name.of(Scope.DEFAULT, Name.Kind.SERVICE, name)) instanceof ServiceId id
-        ? service(id)
-        : null;
-  }
-
-  @Override
-  public @Nullable Network networkNamed(String name) {
-    return named(Name.of(Scope.DEFAULT, Name.Kind.NETWORK, name)) instanceof NetworkId id
-        ? network(id)
-        : null;
-  }
-
-  @Override
-  public @Nullable Secret secretNamed(String name) {
-    return named(Name.of(Scope.DEFAULT, Name.Kind.SECRET, name)) instanceof SecretId id
-        ? secret(id)
-        : null;
-  }
-
-  @Override
-  public @Nullable Config configNamed(String name) {
-    return named(Name.of(Scope.DEFAULT, Name.Kind.CONFIG, name)) instanceof ConfigId id
-        ? config(id)
-        : null;
-  }
-
-  @Override
-  public List<Service> services() {
-    return listed(services);
-  }
-
-  @Override
-  public List<Node> nodes() {
-    return listed(nodes);
-  }
-
-  @Override
-  public List<Network> networks() {
-    return listed(networks);
-  }
-
-  @Override
-  public List<Secret> secrets() {
-    return listed(secrets);
-  }
-
-  @Override
-  public List<Config> configs() {
-    return listed(configs);
-  }
-
-  @Override
-  public @Nullable Volume volume(VolumeId id) {
-    return volumes.byId().get(id);
-  }
-
-  @Override
-  public List<Volume> volumes() {
-    return listed(volumes.byId());
-  }
-
-  @Override
-  public List<Volume> volumesClaimed(String source, SlotKey slot) {
-    return volumes.claimed(Scope.DEFAULT, source, slot);
-  }
-
-  @Override
-  public @Nullable StoredRecord record(RecordId id) {
-    return records.byId().get(id);
-  }
-
-  @Override
-  public List<StoredRecord> records(String kind) {
-    return records.of(Scope.DEFAULT, kind);
-  }
-
-  @Override
-  public int recordCount() {
-    return records.total(Scope.DEFAULT).count();
-  }
-
-  @Override
-  public long recordBytes() {
-    return records.total(Scope.DEFAULT).bytes();
-  }
-
-  RecordTable recordTable() {
-    return records;
+    return id instanceof ClusterId ? cluster() : super.object(id);
   }
 
   /** The objects that name a record as their owner. */
   public List<Id> ownedBy(RecordId owner) {
-    return records.ownedBy(owner);
+    return objects.records().ownedBy(owner);
   }
 
   /** The records that objects name as their owners; some may be gone. */
   public Iterable<RecordId> owners() {
-    return records.owned().keys();
-  }
-
-  @Override
-  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
-    return usage.get(id);
-  }
-
-  @Override
-  public List<UsageAccount> usageAccounts() {
-    return listed(usage);
-  }
-
-  @Override
-  public List<Task> tasks() {
-    return result().tasks();
-  }
-
-  @Override
-  public int taskCount() {
-    return tasks.size();
-  }
-
-  @Override
-  public List<Task> tasksOf(ServiceId service) {
-    return tasks.of(service);
-  }
-
-  @Override
-  public List<Task> tasksIn(ServiceId service, SlotKey slot) {
-    return tasks.in(service, slot);
-  }
-
-  @Override
-  public List<SlotKey> slotsOf(ServiceId service) {
-    return tasks.slotsOf(service);
-  }
-
-  @Override
-  public List<Task> tasksOn(NodeId node) {
-    return tasks.on(node);
-  }
-
-  private static <T> List<T> listed(PersistentMap<?, T> table) {
-    List<T> list = new ArrayList<>(table.size());
-    table.forEach((id, object) -> list.add(object));
-    return list;
+    return objects.records().owned().keys();
   }
 }

@@ -14,7 +14,7 @@ public final class StoredHistory {
   /** The first revision to which one can go back from a state; its own if there is no history. */
   public static long since(View present) {
     long since = present.tables().chronicle().since();
-    if (present.confinement().isTenant()) {
+    if (present.rule().isTenant()) {
       Scope scope = present.scopeNamed(present.confinedTo());
       since = scope == null ? present.revision() : Math.max(since, scope.generation());
     }
@@ -24,7 +24,7 @@ public final class StoredHistory {
   /** When that was; {@link Instant#MAX} if there is no history. */
   public static Instant sinceTime(View present) {
     Instant since = present.tables().chronicle().sinceTime();
-    if (!present.confinement().isTenant()) {
+    if (!present.rule().isTenant()) {
       return since;
     }
     Scope scope = present.scopeNamed(present.confinedTo());

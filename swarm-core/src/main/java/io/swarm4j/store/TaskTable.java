@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Editors of inner maps stay open until the next freeze, so that thousands of tasks of one
  * service or node copy each path once.
  */
-final class TaskTable {
+final class TaskTable implements TaskIndex {
   private final PersistentMap.Editor<TaskId, Task> tasks;
   private final PersistentMap.Editor<ServiceId, PersistentMap<SlotKey, List<TaskId>>> slots;
   private final PersistentMap.Editor<NodeId, PersistentSet<TaskId>> onNode;
@@ -33,11 +33,20 @@ final class TaskTable {
     this.onNode = base.onNode().edit();
   }
 
-  @Nullable Task get(TaskId id) {
+  @Override
+  public @Nullable Task get(TaskId id) {
     return tasks.get(id);
   }
 
-  int size() {
+  @Override
+  public List<Task> all() {
+    List<Task> found = new ArrayList<>(size());
+    freeze().tasks().forEach((id, task) -> found.add(task));
+    return found;
+  }
+
+  @Override
+  public int size() {
     return tasks.size();
   }
 
@@ -99,13 +108,15 @@ final class TaskTable {
     }
   }
 
-  List<Task> of(ServiceId service) {
+  @Override
+  public List<Task> of(ServiceId service) {
     List<Task> found = new ArrayList<>();
     flushSlots(service).forEach((slot, ids) -> ids.forEach(id -> found.add(existing(id))));
     return found;
   }
 
-  List<Task> in(ServiceId service, SlotKey slot) {
+  @Override
+  public List<Task> in(ServiceId service, SlotKey slot) {
     List<TaskId> ids = slotEditor(service).get(slot);
     List<Task> found = new ArrayList<>(ids == null ? 0 : ids.size());
     if (ids != null) {
@@ -114,13 +125,15 @@ final class TaskTable {
     return found;
   }
 
-  List<SlotKey> slotsOf(ServiceId service) {
+  @Override
+  public List<SlotKey> slotsOf(ServiceId service) {
     List<SlotKey> keys = new ArrayList<>();
     flushSlots(service).keys().forEach(keys::add);
     return keys;
   }
 
-  List<Task> on(NodeId node) {
+  @Override
+  public List<Task> on(NodeId node) {
     List<Task> found = new ArrayList<>();
     for (TaskId id : nodeEditor(node).freeze()) {
       found.add(existing(id));

@@ -207,6 +207,7 @@ class StoreRandomTest {
         .forEach((name, config) -> names.put("CONFIG " + name, config.id()));
     Map<String, Object> index = new HashMap<>();
     view.tables()
+        .objects()
         .names()
         .forEach((name, id) -> index.put(name.kind() + " " + name.lowerCase(), id));
     assertThat(index).isEqualTo(names);

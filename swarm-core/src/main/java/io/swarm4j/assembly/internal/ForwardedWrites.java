@@ -9,9 +9,6 @@ import io.swarm4j.model.Scope;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
-import io.swarm4j.model.Task;
-import io.swarm4j.model.UsageAccount;
-import io.swarm4j.model.Volume;
 import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.orchestrator.ServiceWrites;
@@ -19,6 +16,8 @@ import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
 import io.swarm4j.store.StoreTransaction;
 import io.swarm4j.store.Transaction;
+import io.swarm4j.store.internal.StoredKind;
+import io.swarm4j.store.internal.StoredKind.Conflict;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -179,20 +178,14 @@ final class ForwardedWrites implements Reconciler {
   }
 
   private static boolean isDeleted(Change change) {
-    return change.after() == null
-        && !(change.latest() instanceof Task)
-        && !(change.latest() instanceof StoredRecord)
-        && !(change.latest() instanceof UsageAccount);
+    return change.after() == null && StoredKind.of(change.id()).conflict() != Conflict.NONE;
   }
 
   private static boolean isSpecified(Change change) {
     StoreObject before = change.before();
     StoreObject after = change.after();
-    if (change.latest() instanceof Task
-        || change.latest() instanceof StoredRecord
-        || change.latest() instanceof UsageAccount
-        || change.after() instanceof Volume) {
-      return false;
+    if (StoredKind.of(change.id()).conflict() != Conflict.SPEC) {
+      return isDeleted(change);
     }
     if (before == null || after == null) {
       return true;

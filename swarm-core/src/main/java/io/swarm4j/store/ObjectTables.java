@@ -1,0 +1,220 @@
+package io.swarm4j.store;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterId;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.StoredKind;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** All objects of one state but its tasks: a table for each kind, and the indexes. Immutable. */
+@SuppressWarnings("EnumOrdinal") // an array is the fastest map of kinds to copy
+final class ObjectTables {
+  static final ObjectTables EMPTY = empty();
+
+  private final Cluster cluster;
+
+  /** By the ordinal of their kind. Those of the cluster and of tasks stay empty. */
+  private final PersistentMap<? extends Id, ? extends StoreObject>[] tables;
+
+  private final PersistentMap<Name, Id> names;
+  private final VolumeTable volumes;
+  private final ScopeTable scopes;
+  private final RecordTable records;
+
+  /** Takes the array over. */
+  private ObjectTables(
+      Cluster cluster,
+      PersistentMap<? extends Id, ? extends StoreObject>[] tables,
+      PersistentMap<Name, Id> names,
+      VolumeTable volumes,
+      ScopeTable scopes,
+      RecordTable records) {
+    this.cluster = cluster;
+    this.tables = tables;
+    this.names = names;
+    this.volumes = volumes;
+    this.scopes = scopes;
+    this.records = records;
+    tables[StoredKind.VOLUME.ordinal()] = volumes.byId();
+    tables[StoredKind.SCOPE.ordinal()] = scopes.byId();
+    tables[StoredKind.RECORD.ordinal()] = records.byId();
+  }
+
+  @SuppressWarnings("unchecked") // Java makes no array of a generic type
+  private static ObjectTables empty() {
+    var tables =
+        (PersistentMap<Id, StoreObject>[]) new PersistentMap<?, ?>[StoredKind.values().length];
+    Arrays.fill(tables, PersistentMap.empty());
+    return new ObjectTables(
+        new Cluster(new ClusterId(0, 0), Meta.NEW, ClusterSpec.DEFAULT),
+        tables,
+        PersistentMap.empty(),
+        VolumeTable.EMPTY,
+        ScopeTable.EMPTY,
+        RecordTable.EMPTY);
+  }
+
+  Cluster cluster() {
+    return cluster;
+  }
+
+  PersistentMap<Name, Id> names() {
+    return names;
+  }
+
+  VolumeTable volumes() {
+    return volumes;
+  }
+
+  ScopeTable scopes() {
+    return scopes;
+  }
+
+  RecordTable records() {
+    return records;
+  }
+
+  @SuppressWarnings("unchecked") // an id of another kind finds nothing
+  PersistentMap<Id, StoreObject> table(StoredKind kind) {
+    return (PersistentMap<Id, StoreObject>) tables[kind.ordinal()];
+  }
+
+  /** Any object but a task or the cluster. */
+  @Nullable StoreObject get(Id id) {
+    return table(StoredKind.of(id)).get(id);
+  }
+
+  @Nullable StoreObject named(String scope, StoredKind kind, String name) {
+    Id id = names.get(Name.of(scope, kind, name));
+    return id == null ? null : table(kind).get(id);
+  }
+
+  /** The tables after a change. */
+  @SuppressWarnings("ReferenceEquality") // a table that was not written is the same one
+  ObjectTables after(Change change) {
+    StoredKind kind = StoredKind.of(change.id());
+    StoreObject after = change.after();
+    RecordTable newRecords = records.after(change); // an object of any kind can have an owner
+    if (kind == StoredKind.TASK && newRecords == records) {
+      return this;
+    }
+    var newTables = tables.clone();
+    Cluster newCluster = cluster;
+    VolumeTable newVolumes = volumes;
+    switch (kind) {
+      case TASK, SCOPE, RECORD -> {} // in tables with further indexes
+      case CLUSTER -> newCluster = (Cluster) Objects.requireNonNull(after);
+      case VOLUME ->
+          newVolumes =
+              after == null ? volumes.remove((VolumeId) change.id()) : volumes.put((Volume) after);
+      default ->
+          newTables[kind.ordinal()] =
+              after == null ? table(kind).remove(change.id()) : table(kind).put(after.id(), after);
+    }
+    return new ObjectTables(
+        newCluster,
+        newTables,
+        namesAfter(kind, change),
+        newVolumes,
+        scopes.after(change),
+        newRecords);
+  }
+
+  private PersistentMap<Name, Id> namesAfter(StoredKind kind, Change change) {
+    StoreObject after = change.after();
+    Name name = Name.of(kind, after);
+    if (after != null && name != null) {
+      StoreObject latest = named(name.scope(), kind, name.lowerCase());
+      boolean newest = latest == null || kind.versionOf(latest) <= kind.versionOf(after);
+      return newest ? names.put(name, after.id()) : names;
+    }
+    StoreObject before = change.before();
+    Name former = Name.of(kind, before);
+    if (before == null || former == null || !before.id().equals(names.get(former))) {
+      return names;
+    } else if (kind.versionOf(before) == 1) {
+      return names.remove(former);
+    }
+    Iterable<? extends StoreObject> candidates =
+        before.scope().isEmpty()
+            ? table(kind).values()
+            : scopes.owned(before.scope(), kind.type(), this::get);
+    StoreObject next = null;
+    for (StoreObject other : candidates) {
+      if (!other.id().equals(before.id())
+          && former.equals(Name.of(kind, other))
+          && (next == null || kind.versionOf(other) > kind.versionOf(next))) {
+        next = other;
+      }
+    }
+    return next == null ? names.remove(former) : names.put(former, next.id());
+  }
+
+  /** The same without what secrets, configs, records and usage accounts hold. */
+  ObjectTables withoutPayloads() {
+    var kept = tables.clone();
+    for (StoredKind kind : List.of(StoredKind.SECRET, StoredKind.CONFIG, StoredKind.USAGE)) {
+      kept[kind.ordinal()] = PersistentMap.empty();
+    }
+    return new ObjectTables(cluster, kept, names, volumes, scopes, RecordTable.EMPTY);
+  }
+
+  /** The scopes, and these kinds without their names. */
+  ObjectTables only(List<StoredKind> kinds) {
+    var kept = EMPTY.tables.clone();
+    kinds.forEach(kind -> kept[kind.ordinal()] = table(kind));
+    return new ObjectTables(EMPTY.cluster, kept, EMPTY.names, EMPTY.volumes, scopes, EMPTY.records);
+  }
+
+  /** Whether no object of these kinds was written between both; takes constant time. */
+  @SuppressWarnings("ReferenceEquality")
+  boolean shares(List<StoredKind> kinds, ObjectTables other) {
+    for (StoredKind kind : kinds) {
+      if (table(kind) != other.table(kind)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ObjectTables that && parts().equals(that.parts());
+  }
+
+  @Override
+  public int hashCode() {
+    return parts().hashCode();
+  }
+
+  private List<Object> parts() {
+    return List.of(cluster, List.of(tables), names, volumes, scopes, records);
+  }
+
+  /** Key of the name index. */
+  record Name(String scope, StoredKind kind, String lowerCase) {
+    static Name of(String scope, StoredKind kind, String name) {
+      return new Name(scope, kind, name.toLowerCase(Locale.ROOT));
+    }
+
+    static @Nullable Name of(StoredKind kind, @Nullable StoreObject object) {
+      String name = object == null ? null : kind.nameOf(object);
+      return object == null || name == null ? null : of(object.scope(), kind, name);
+    }
+
+    /** Not the record's own, which would take the enum's identity hash and differ between runs. */
+    @Override
+    public int hashCode() {
+      return (scope.hashCode() * 31 + lowerCase.hashCode()) * 31 + kind.ordinal();
+    }
+  }
+}

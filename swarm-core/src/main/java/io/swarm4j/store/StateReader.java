@@ -1,0 +1,262 @@
+package io.swarm4j.store;
+
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterId;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ConfigId;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.SecretId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.model.UsageAccount;
+import io.swarm4j.model.UsageAccountId;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.VolumeId;
+import io.swarm4j.store.internal.StoredKind;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The getters of views and transactions, and the one place that hides other scopes from them. */
+abstract class StateReader implements State {
+  abstract Confinement rule();
+
+  abstract ObjectTables objectTables();
+
+  /** The tasks of all scopes. */
+  abstract TaskIndex taskIndex();
+
+  /** Whether lists have to leave something out. */
+  final boolean hides() {
+    return rule().isTenant() || (!rule().isNone() && !objectTables().scopes().isEmpty());
+  }
+
+  private @Nullable StoreObject get(StoredKind kind, Id id) {
+    return rule().own(objectTables().table(kind).get(id));
+  }
+
+  /** The objects of a kind that are seen; for a named scope at a cost that follows its size. */
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // callers name the kind's type
+  final <T extends StoreObject> List<T> list(StoredKind kind) {
+    ObjectTables objects = objectTables();
+    List<? extends StoreObject> seen =
+        switch (kind) {
+          case CLUSTER -> List.of(cluster());
+          case SCOPE -> rule().scopes(objects.scopes());
+          case TASK -> tasks();
+          default ->
+              rule().isTenant() && kind != StoredKind.NODE
+                  ? objects.scopes().owned(rule().scope(), kind.type(), objects::get)
+                  : seen(objects.table(kind));
+        };
+    return (List<T>) seen;
+  }
+
+  private List<StoreObject> seen(PersistentMap<Id, StoreObject> table) {
+    List<StoreObject> all = new ArrayList<>(table.size());
+    table.forEach((id, object) -> all.add(object));
+    return hides() ? rule().own(all) : all;
+  }
+
+  @Override
+  public Cluster cluster() {
+    return rule().cluster(objectTables().cluster());
+  }
+
+  @Override
+  public @Nullable StoreObject object(Id id) {
+    if (id instanceof TaskId task) {
+      return task(task);
+    } else if (id instanceof ClusterId) {
+      return cluster().id().equals(id) ? cluster() : null;
+    }
+    return get(StoredKind.of(id), id);
+  }
+
+  @Override
+  public @Nullable Service service(ServiceId id) {
+    return (Service) get(StoredKind.SERVICE, id);
+  }
+
+  @Override
+  public @Nullable Node node(NodeId id) {
+    return (Node) get(StoredKind.NODE, id);
+  }
+
+  @Override
+  public @Nullable Network network(NetworkId id) {
+    return (Network) get(StoredKind.NETWORK, id);
+  }
+
+  @Override
+  public @Nullable Secret secret(SecretId id) {
+    return (Secret) get(StoredKind.SECRET, id);
+  }
+
+  @Override
+  public @Nullable Config config(ConfigId id) {
+    return (Config) get(StoredKind.CONFIG, id);
+  }
+
+  @Override
+  public @Nullable Scope scope(ScopeId id) {
+    return (Scope) get(StoredKind.SCOPE, id);
+  }
+
+  @Override
+  public @Nullable Volume volume(VolumeId id) {
+    return (Volume) get(StoredKind.VOLUME, id);
+  }
+
+  @Override
+  public @Nullable StoredRecord record(RecordId id) {
+    return (StoredRecord) get(StoredKind.RECORD, id);
+  }
+
+  @Override
+  public @Nullable UsageAccount usageAccount(UsageAccountId id) {
+    return (UsageAccount) get(StoredKind.USAGE, id);
+  }
+
+  @Override
+  public @Nullable Service serviceNamed(String name) {
+    return (Service) objectTables().named(rule().scope(), StoredKind.SERVICE, name);
+  }
+
+  @Override
+  public @Nullable Network networkNamed(String name) {
+    return (Network) objectTables().named(rule().scope(), StoredKind.NETWORK, name);
+  }
+
+  @Override
+  public @Nullable Secret secretNamed(String name) {
+    return (Secret) objectTables().named(rule().scope(), StoredKind.SECRET, name);
+  }
+
+  @Override
+  public @Nullable Config configNamed(String name) {
+    return (Config) objectTables().named(rule().scope(), StoredKind.CONFIG, name);
+  }
+
+  @Override
+  public List<Service> services() {
+    return list(StoredKind.SERVICE);
+  }
+
+  @Override
+  public List<Network> networks() {
+    return list(StoredKind.NETWORK);
+  }
+
+  @Override
+  public List<Secret> secrets() {
+    return list(StoredKind.SECRET);
+  }
+
+  @Override
+  public List<Config> configs() {
+    return list(StoredKind.CONFIG);
+  }
+
+  @Override
+  public List<Volume> volumes() {
+    return list(StoredKind.VOLUME);
+  }
+
+  @Override
+  public List<UsageAccount> usageAccounts() {
+    return list(StoredKind.USAGE);
+  }
+
+  @Override
+  public List<Node> nodes() {
+    return list(StoredKind.NODE);
+  }
+
+  @Override
+  public List<Scope> scopes() {
+    return list(StoredKind.SCOPE);
+  }
+
+  @Override
+  public @Nullable Scope scopeNamed(String name) {
+    return rule().own(objectTables().scopes().byName().get(name));
+  }
+
+  @Override
+  public List<Volume> volumesClaimed(String source, SlotKey slot) {
+    return objectTables().volumes().claimed(rule().scope(), source, slot);
+  }
+
+  @Override
+  public List<StoredRecord> records(String kind) {
+    return objectTables().records().of(rule().scope(), kind);
+  }
+
+  @Override
+  public int recordCount() {
+    return objectTables().records().total(rule().scope()).count();
+  }
+
+  @Override
+  public long recordBytes() {
+    return objectTables().records().total(rule().scope()).bytes();
+  }
+
+  @Override
+  public @Nullable Task task(TaskId id) {
+    return rule().own(taskIndex().get(id));
+  }
+
+  @Override
+  public List<Task> tasks() {
+    if (!hides()) {
+      return taskIndex().all();
+    }
+    List<Task> tasks = new ArrayList<>();
+    services().forEach(service -> tasks.addAll(taskIndex().of(service.id())));
+    return tasks;
+  }
+
+  @Override
+  public int taskCount() {
+    return hides() ? tasks().size() : taskIndex().size();
+  }
+
+  @Override
+  public List<Task> tasksOf(ServiceId service) {
+    return hides(service) ? new ArrayList<>() : taskIndex().of(service);
+  }
+
+  @Override
+  public List<Task> tasksIn(ServiceId service, SlotKey slot) {
+    return hides(service) ? new ArrayList<>() : taskIndex().in(service, slot);
+  }
+
+  @Override
+  public List<SlotKey> slotsOf(ServiceId service) {
+    return hides(service) ? new ArrayList<>() : taskIndex().slotsOf(service);
+  }
+
+  @Override
+  public List<Task> tasksOn(NodeId node) {
+    return hides() ? rule().own(taskIndex().on(node)) : taskIndex().on(node);
+  }
+
+  private boolean hides(ServiceId service) {
+    return hides() && service(service) == null;
+  }
+}
