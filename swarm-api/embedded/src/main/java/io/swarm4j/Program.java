@@ -175,6 +175,7 @@ public final class Program {
    * What the runtime is to start.
    *
    * @deprecated only for other parts of this library
+   * @hidden
    */
   @Deprecated(since = "0.4.0")
   public ProgramSpec spec() {
