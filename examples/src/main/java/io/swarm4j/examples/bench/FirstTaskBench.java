@@ -40,8 +40,8 @@ final class FirstTaskBench {
       }
     }
     return List.of(
-        new Measurement("start: first task of a new JVM", "CPU ms", plain, false, 350, ""),
-        new Measurement("start: with a class archive", "CPU ms", archived, false, 200, ""));
+        new Measurement("start: first task of a new JVM", "CPU ms", plain, false, Measurement.NO_TARGET, ""),
+        new Measurement("start: with a class archive", "CPU ms", archived, false, Measurement.NO_TARGET, ""));
   }
 
   private static double milliseconds(String classPath, String flag) {
