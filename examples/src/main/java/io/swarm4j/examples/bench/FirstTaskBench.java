@@ -40,8 +40,10 @@ final class FirstTaskBench {
       }
     }
     return List.of(
-        new Measurement("start: first task of a new JVM", "CPU ms", plain, false, Measurement.NO_TARGET, ""),
-        new Measurement("start: with a class archive", "CPU ms", archived, false, Measurement.NO_TARGET, ""));
+        new Measurement(
+            "start: first task of a new JVM", "CPU ms", plain, false, Measurement.NO_TARGET, ""),
+        new Measurement(
+            "start: with a class archive", "CPU ms", archived, false, Measurement.NO_TARGET, ""));
   }
 
   private static double milliseconds(String classPath, String flag) {

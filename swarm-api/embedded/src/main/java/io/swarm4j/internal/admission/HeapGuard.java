@@ -10,6 +10,7 @@ import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.DoubleSupplier;
+import java.util.function.LongSupplier;
 
 /** Tells whether the heap is too full to store more. Thread-safe. */
 final class HeapGuard {
@@ -23,11 +24,15 @@ final class HeapGuard {
   /** After this much growth, the result of the last collection is outdated. */
   private static final double MAX_DRIFT = 0.05;
 
+  /** An application may fill the heap by itself. Its swarm can then still grow by this much. */
+  private static final long ALLOWANCE = Runtime.getRuntime().maxMemory() / 200;
+
   private final Time time;
   private final DoubleSupplier usage;
   private final Runnable collector;
   private long collectedAt;
   private double live = -1;
+  private long grownWhileFull;
 
   /**
    * @param usage the share of the space for long-lived objects that is taken, garbage included
@@ -43,11 +48,23 @@ final class HeapGuard {
     return new HeapGuard(time, time instanceof VirtualTime ? () -> 0 : Pools::usage, System::gc);
   }
 
-  /** Refuses a request that makes the state larger if there is no room. */
-  synchronized void requireRoom(String scope) {
+  /**
+   * Refuses a request that makes the state larger if there is no room.
+   *
+   * @param growth in bytes; asked only if the heap is full
+   */
+  synchronized void requireRoom(String scope, LongSupplier growth) {
     double max = scope.isEmpty() ? MAX_FOR_OPERATOR : MAX_FOR_SCOPES;
     double used = usage.getAsDouble();
+    if (used < MAX_FOR_SCOPES) {
+      grownWhileFull = 0;
+    }
     if (used < max) {
+      return;
+    }
+    long grown = Math.max(0, grownWhileFull + growth.getAsLong());
+    if (grown <= ALLOWANCE) {
+      grownWhileFull = grown;
       return;
     }
     if (live < 0

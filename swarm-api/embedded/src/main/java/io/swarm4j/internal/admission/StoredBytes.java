@@ -67,7 +67,10 @@ final class StoredBytes {
     byScope.forEach(
         (name, own) -> {
           if (own.stream().anyMatch(change -> change.after() != null)) {
-            heap.requireRoom(name);
+            heap.requireRoom(
+                name,
+                () ->
+                    own.stream().mapToLong(each -> size(each.after()) - size(each.before())).sum());
             Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
             if (scope != null) {
               check(whole, scope, own);

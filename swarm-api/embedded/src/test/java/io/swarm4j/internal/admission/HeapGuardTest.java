@@ -8,6 +8,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class HeapGuardTest {
+  private static final long HEAP = Runtime.getRuntime().maxMemory();
+
   private final VirtualTime time = new VirtualTime(1);
   private double live;
   private double garbage;
@@ -16,19 +18,32 @@ class HeapGuardTest {
   @Test
   void garbageCausesNoRefusal() {
     garbage = 0.95;
-    guard.requireRoom("acme");
+    guard.requireRoom("acme", () -> HEAP / 100);
     assertThat(garbage).isZero();
   }
 
   @Test
   void tenantsAreRefusedBeforeTheOperatorAndUntilThereIsRoom() {
     live = 0.8;
-    guard.requireRoom("");
-    assertThatThrownBy(() -> guard.requireRoom("acme")).hasMessageContaining("nearly full");
+    guard.requireRoom("", () -> HEAP / 100);
+    assertThatThrownBy(() -> guard.requireRoom("acme", () -> HEAP / 100))
+        .hasMessageContaining("nearly full");
 
     live = 0.3;
     garbage = 0.5;
     time.advance(Duration.ofSeconds(11));
-    guard.requireRoom("acme");
+    guard.requireRoom("acme", () -> HEAP / 100);
+  }
+
+  @Test
+  void aSmallSwarmKeepsWorkingInAHeapThatItsApplicationHasFilled() {
+    live = 0.95;
+    for (int request = 0; request < 4; request++) {
+      guard.requireRoom("", () -> HEAP / 1000);
+    }
+
+    assertThatThrownBy(() -> guard.requireRoom("", () -> HEAP / 500))
+        .hasMessageContaining("nearly full");
+    guard.requireRoom("", () -> -1);
   }
 }
