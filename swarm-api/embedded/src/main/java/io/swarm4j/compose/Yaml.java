@@ -72,7 +72,7 @@ sealed interface Yaml {
    * @param anchored whether the value has an anchor, and so is a template for other places
    */
   record Entry(Mark mark, Yaml value, Below below, boolean anchored) {
-    Entry(Mark mark, Yaml value, Below below) {
+    public Entry(Mark mark, Yaml value, Below below) {
       this(mark, value, below, false);
     }
 
