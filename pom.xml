@@ -865,8 +865,8 @@
   <profiles>
     <profile>
       <!--
-        ./mvnw -Pquick ...: no Error Prone, no format check, no slow tests. It has an output folder of its own, lest a full
-        build take over classes that were never checked.
+        ./mvnw -Pquick ...: no Error Prone, no format check, no slow tests. It has an output folder of its own, so that a full
+        build does not take over classes that were never checked.
       -->
       <id>quick</id>
       <properties>

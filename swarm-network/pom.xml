@@ -107,7 +107,7 @@
       </plugin>
       <plugin>
         <!--
-          Netty goes along under names of its own, lest it meet another version in an application. Its native
+          Netty goes along under names of its own, so that it meets no other version in an application. Its native
           libraries are found by the prefix that its packages have.
         -->
         <artifactId>maven-shade-plugin</artifactId>

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 
 /** The three processes of a platform, as its clients and its operator see them. */
 final class Members implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final int PORTS = 5; // three for the swarm, the API, the router
   private static final InetAddress LOCAL = InetAddress.getLoopbackAddress();
 
@@ -162,7 +162,7 @@ final class Members implements AutoCloseable {
   /** Looks until the result is good; an exception counts as a bad result. */
   <T> T await(String what, Callable<T> look, Predicate<T> good) throws InterruptedException {
     Object last = null;
-    for (long end = System.nanoTime() + PATIENCE.toNanos(); System.nanoTime() - end < 0; ) {
+    for (long end = System.nanoTime() + TIMEOUT.toNanos(); System.nanoTime() - end < 0; ) {
       try {
         T result = look.call();
         if (good.test(result)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("slow")
 class ReplicatedSwarmTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
@@ -30,7 +30,7 @@ class ReplicatedSwarmTest {
         .workers(1)
         .dataDirectory(directory)
         .network(false)
-        .startTimeout(PATIENCE)
+        .startTimeout(TIMEOUT)
         .image("app", task -> task.awaitStop());
   }
 
@@ -39,7 +39,7 @@ class ReplicatedSwarmTest {
     List<HistoryEntry> created;
     try (Swarm swarm = builder(3).start()) {
       swarm.as("ann", () -> swarm.services().create(ServiceSpec.of("web", "app").withReplicas(4)));
-      swarm.services().awaitConverged("web", PATIENCE);
+      swarm.services().awaitConverged("web", TIMEOUT);
       created = swarm.history().ofService("web");
       assertThat(created).extracting(HistoryEntry::actor).containsExactly("ann");
     }
@@ -47,7 +47,7 @@ class ReplicatedSwarmTest {
     try (Swarm swarm = builder(3).start()) {
       assertThat(swarm.view().serviceNamed("web")).isNotNull();
       assertThat(swarm.history().ofService("web")).isEqualTo(created);
-      swarm.services().awaitConverged("web", PATIENCE);
+      swarm.services().awaitConverged("web", TIMEOUT);
       assertThat(swarm.view().nodes()).hasSize(4);
     }
   }
@@ -62,7 +62,7 @@ class ReplicatedSwarmTest {
                           .filter(node -> node.manager() != null && node.manager().leader())
                           .count()
                       == 1,
-              PATIENCE);
+              TIMEOUT);
 
       assertThat(shown).as("one leader in %s", swarm.view().nodes()).isTrue();
       // The last manager may still be starting when the other two have elected a leader.
@@ -74,7 +74,7 @@ class ReplicatedSwarmTest {
                           .filter(node -> node.manager() != null && node.manager().reachable())
                           .count()
                       == 3,
-              PATIENCE);
+              TIMEOUT);
       assertThat(reached).as("three reachable in %s", swarm.view().nodes()).isTrue();
     }
   }
@@ -85,7 +85,7 @@ class ReplicatedSwarmTest {
     ClusterSpec quick = ClusterSpec.DEFAULT.withHeartbeatPeriod(Duration.ofSeconds(1));
     try (Swarm swarm = builder(managers).cluster(quick).start()) {
       for (String service : services) {
-        assertThat(swarm.services().await(service, PATIENCE))
+        assertThat(swarm.services().await(service, TIMEOUT))
             .isInstanceOf(Convergence.Converged.class);
         assertThat(swarm.history().ofService(service))
             .first()

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {"0:all runs were sound", "1:an invariant was broken", "2:wrong usage"})
 final class Simulate implements Callable<Integer> {
-  private static final int MOST_EXPLAINED = 3;
+  private static final int MAX_EXPLAINED = 3;
 
   @Option(
       names = "--seeds",
@@ -126,7 +126,7 @@ final class Simulate implements Callable<Integer> {
   }
 
   private static void explain(Job job, Outcome outcome, int count) {
-    if (count <= MOST_EXPLAINED) {
+    if (count <= MAX_EXPLAINED) {
       System.out.println(new Simulation(new SimulatedEngine(), job.scenario).explain(outcome));
     } else {
       System.out.printf(

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Formats the problems of a service or node as text. */
 final class ProblemText {
-  private static final int MOST_PROBLEMS = 5;
+  private static final int MAX_PROBLEMS = 5;
 
   private ProblemText() {}
 
@@ -30,9 +30,9 @@ final class ProblemText {
     }
     List<String> parts =
         new ArrayList<>(
-            alike.values().stream().limit(MOST_PROBLEMS).map(ProblemText::sentence).toList());
-    if (alike.size() > MOST_PROBLEMS) {
-      parts.add("and " + (alike.size() - MOST_PROBLEMS) + " more");
+            alike.values().stream().limit(MAX_PROBLEMS).map(ProblemText::sentence).toList());
+    if (alike.size() > MAX_PROBLEMS) {
+      parts.add("and " + (alike.size() - MAX_PROBLEMS) + " more");
     }
     return parts;
   }

@@ -105,7 +105,7 @@ public interface Records<T> {
 
   /**
    * Reports each record that exists, and then each change, with an empty value for a removal. A
-   * listener that has fallen behind gets the difference to the present state, so a map that it
+   * listener that has fallen behind gets the difference to the current state, so a map that it
    * fills does not stay wrong. A value that cannot be decoded is logged and skipped.
    *
    * @param listener called in order on a thread of the swarm; a slow one delays only itself

@@ -37,7 +37,7 @@ final class ScalingController implements Controller {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   /** After a longer pause, as between two leaderships, the earlier observations are void. */
-  private static final Duration LONGEST_PAUSE = INTERVAL.multipliedBy(4);
+  private static final Duration MAX_PAUSE = INTERVAL.multipliedBy(4);
 
   /** A load this close to the target changes nothing. */
   private static final double TOLERANCE = 0.1;
@@ -189,7 +189,7 @@ final class ScalingController implements Controller {
     }
 
     synchronized boolean continuesWith(Service present, Instant now) {
-      return service.equals(present.id()) && now.isBefore(at.plus(LONGEST_PAUSE));
+      return service.equals(present.id()) && now.isBefore(at.plus(MAX_PAUSE));
     }
 
     /**

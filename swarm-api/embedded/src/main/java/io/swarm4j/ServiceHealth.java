@@ -39,7 +39,7 @@ public record ServiceHealth(
     this(wanted, running, ready, starting, unhealthy, List.of());
   }
 
-  /** Whether as many tasks of the present spec as wanted are ready, and all its ports are open. */
+  /** Whether as many tasks of the current spec as wanted are ready, and all its ports are open. */
   public boolean isComplete() {
     return ready - outdated >= wanted && ports.isEmpty();
   }

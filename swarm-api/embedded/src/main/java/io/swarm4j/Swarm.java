@@ -6,30 +6,30 @@ import io.swarm4j.compose.Stack;
 import io.swarm4j.event.AuditReport;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.event.SwarmEvent;
-import io.swarm4j.internal.EngineOptions;
-import io.swarm4j.internal.EngineOptionsBuilder;
 import io.swarm4j.internal.Folders;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.ProgramImages;
+import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.SwarmOptionsBuilder;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.ConfigsApi;
-import io.swarm4j.internal.api.ControllerHost;
 import io.swarm4j.internal.api.DoctorApi;
 import io.swarm4j.internal.api.JobsApi;
 import io.swarm4j.internal.api.NetworksApi;
 import io.swarm4j.internal.api.NodesApi;
 import io.swarm4j.internal.api.RebalanceApi;
-import io.swarm4j.internal.api.RecordsApi;
 import io.swarm4j.internal.api.ScopesApi;
 import io.swarm4j.internal.api.SecretsApi;
 import io.swarm4j.internal.api.ServicesApi;
 import io.swarm4j.internal.api.StacksApi;
 import io.swarm4j.internal.api.TasksApi;
-import io.swarm4j.internal.api.TransactCall;
 import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.api.VolumesApi;
 import io.swarm4j.internal.assembly.EmbeddedCluster;
 import io.swarm4j.internal.history.HistoryApi;
+import io.swarm4j.internal.records.ControllerHost;
+import io.swarm4j.internal.records.RecordsApi;
+import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
@@ -746,8 +746,8 @@ public final class Swarm implements AutoCloseable {
               block,
               "a subnet /16 of IPv4")
           .orThrow();
-      EngineOptionsBuilder options =
-          EngineOptions.named(name, time)
+      SwarmOptionsBuilder options =
+          SwarmOptions.named(name, time)
               .nodes(nodes)
               .images(images.build())
               .runtimeOf(runtimeOf)

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.condition.OS;
 @Timeout(60)
 @EnabledOnOs(OS.LINUX) // elsewhere nodes and tasks may share one address
 class HaltedNodeTest {
-  private static final int PATIENCE_MILLIS = 200;
+  private static final int TIMEOUT_MILLIS = 200;
 
   @Test
   void itsClientsMeetSilenceAndItsTasksDoNotCleanUp() throws Exception {
@@ -73,12 +73,12 @@ class HaltedNodeTest {
 
   private static void connect(InetSocketAddress server) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.connect(server, PATIENCE_MILLIS);
+      socket.connect(server, TIMEOUT_MILLIS);
     }
   }
 
   private static void assertSilent(Socket socket) throws IOException {
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.getOutputStream().write(2);
     assertThatThrownBy(() -> socket.getInputStream().read())
         .isInstanceOf(SocketTimeoutException.class);

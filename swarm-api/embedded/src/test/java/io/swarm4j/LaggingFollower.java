@@ -11,12 +11,12 @@ import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.EndpointGate;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ClusterSpec;
@@ -116,7 +116,7 @@ public final class LaggingFollower implements AutoCloseable {
     Loop loop = time.newLoop("watches");
     Host host =
         new Host(
-            EngineOptions.named("lagging", time).build(),
+            SwarmOptions.named("lagging", time).build(),
             loop,
             backend,
             backend,

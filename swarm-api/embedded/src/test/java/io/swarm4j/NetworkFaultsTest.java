@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(60)
 class NetworkFaultsTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final int PATIENCE_MILLIS = 60;
+  private static final int TIMEOUT_MILLIS = 60;
   private static final int ECHO = 7000;
   private static final int HANDED_OVER = 7001;
 
@@ -155,7 +155,7 @@ class NetworkFaultsTest {
       try (var cut = inject.apply(faults);
           Socket fresh = new Socket()) {
         assertSilent(open);
-        assertThatThrownBy(() -> fresh.connect(way.address(), PATIENCE_MILLIS))
+        assertThatThrownBy(() -> fresh.connect(way.address(), TIMEOUT_MILLIS))
             .isInstanceOf(SocketTimeoutException.class);
       }
 
@@ -252,7 +252,7 @@ class NetworkFaultsTest {
       assertThat(read(open)).isEqualTo(2);
       try (var narrow = link.bandwidth(1)) {
         open.getOutputStream().write(new byte[600]);
-        open.setSoTimeout(PATIENCE_MILLIS);
+        open.setSoTimeout(TIMEOUT_MILLIS);
         assertThatThrownBy(() -> open.getInputStream().readNBytes(600))
             .isInstanceOf(SocketTimeoutException.class);
       }
@@ -329,7 +329,7 @@ class NetworkFaultsTest {
   }
 
   private static void assertSilent(Socket socket) throws IOException {
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.getOutputStream().write(2);
     assertThatThrownBy(() -> socket.getInputStream().read())
         .isInstanceOf(SocketTimeoutException.class);

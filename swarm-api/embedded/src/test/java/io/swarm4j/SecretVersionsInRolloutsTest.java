@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** New versions of a secret while tasks of an earlier release run that the present one replaces. */
+/** New versions of a secret while tasks of an earlier release run that the current one replaces. */
 class SecretVersionsInRolloutsTest extends Payroll {
   @BeforeEach
   void createSecretAndService() {

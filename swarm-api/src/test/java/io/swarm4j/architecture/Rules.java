@@ -165,7 +165,7 @@ final class Rules {
   static ArchRule fewClassesLookBeyondAScope() {
     return CompositeArchRule.of(
             onlyCall(
-                "ScopedAccess|AdmissionChain|ReferenceWarnings|Review|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
+                "ScopedAccess|AdmissionChain|ReferenceWarnings|AdmissionRun|ControllerCall|ControllerHost|Draft|NetworksApi|Owners|Registers|ServiceConnections|ServicesApi|UsageApi|StoryPlatform|PlacementModels|DryRun|SubnetConflicts|ReleaseRoutes|VolumesApi|VolumeHomes",
                 Confinement.class,
                 "whole"))
         .and(

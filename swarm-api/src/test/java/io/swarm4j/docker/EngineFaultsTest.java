@@ -59,7 +59,7 @@ class EngineFaultsTest {
   /** A signal that comes before a shell has set its trap is ignored. */
   private static final Duration GRACE = Duration.ofMillis(100);
 
-  private static final int FEWEST_CALLS = 6; // image, create, start, inspect, kill, remove
+  private static final int MIN_CALLS = 6; // image, create, start, inspect, kill, remove
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.shared(1);
 
@@ -152,7 +152,7 @@ class EngineFaultsTest {
         live(runtime);
         assertThat(containers()).as("after request %d", at).isEmpty();
       } while (calls.get() > at);
-      assertThat(at).isGreaterThanOrEqualTo(FEWEST_CALLS);
+      assertThat(at).isGreaterThanOrEqualTo(MIN_CALLS);
     }
   }
 
@@ -328,7 +328,7 @@ class EngineFaultsTest {
           "it is an outage",
           () ->
               next.outage()
-                  .filter(why -> why.contains("containers of an earlier life"))
+                  .filter(why -> why.contains("containers of a previous incarnation"))
                   .filter(why -> why.contains("wedged"))
                   .isPresent());
       assertThat(found.toCompletableFuture()).isNotDone();
@@ -466,7 +466,7 @@ class EngineFaultsTest {
     return request.matches("GET \\S*/containers/[0-9a-f]+/json.*");
   }
 
-  /** Says when it will end in good order. */
+  /** Says when it will end gracefully. */
   private static TestTask ready() {
     return TestTask.of(
         ContainerSpec.of("swarm4j/base")

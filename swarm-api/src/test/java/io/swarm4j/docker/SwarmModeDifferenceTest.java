@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Timeout(400)
 class SwarmModeDifferenceTest {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(90);
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(2);
 
@@ -79,7 +79,7 @@ class SwarmModeDifferenceTest {
 
     /** Waits until a line of what a command prints is as it shall be. */
     String untilLine(String expected, String... words) throws InterruptedException {
-      long end = System.nanoTime() + PATIENCE_NANOS;
+      long end = System.nanoTime() + TIMEOUT_NANOS;
       List<String> seen = List.of();
       while (!seen.contains(expected) && System.nanoTime() < end) {
         seen = docker(words).lines().map(line -> line.replace("\"", "")).toList();
@@ -90,7 +90,7 @@ class SwarmModeDifferenceTest {
 
     /** Waits until a command prints what it shall. */
     String until(String expected, String... words) throws InterruptedException {
-      long end = System.nanoTime() + PATIENCE_NANOS;
+      long end = System.nanoTime() + TIMEOUT_NANOS;
       String seen = "";
       while (System.nanoTime() < end) {
         seen = normal(docker(words));
@@ -329,7 +329,7 @@ class SwarmModeDifferenceTest {
 
     seen.add(normal(side.docker("service", "rm", "pay")));
     seen.add(side.until("", "service", "ls", "-q"));
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (!side.engine.docker("ps", "-q").isEmpty() && System.nanoTime() < end) {
       new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
     }

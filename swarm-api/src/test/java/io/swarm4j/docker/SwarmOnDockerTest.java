@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 @Timeout(300)
 class SwarmOnDockerTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   @RegisterExtension
   static final DockerHosts HOSTS =
@@ -85,7 +85,7 @@ class SwarmOnDockerTest {
   }
 
   private static void awaitNoContainer(Host host) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!containers(host).isEmpty() && System.nanoTime() < end) {
       new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
     }
@@ -97,19 +97,18 @@ class SwarmOnDockerTest {
   void tasksOfAnEngineThatHangsAreReplacedAndTheirContainersGoWhenItIsBack() throws Exception {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer").withReplicas(4));
-      swarm.services().awaitConverged("web", PATIENCE);
+      swarm.services().awaitConverged("web", TIMEOUT);
       assertThat(running(swarm.view(), "w1")).isEqualTo(2);
       HOSTS.engine(host("w1"), EngineAction.FREEZE);
 
-      assertThat(swarm.await(view -> node(view, "w1").status().state() == NodeState.DOWN, PATIENCE))
+      assertThat(swarm.await(view -> node(view, "w1").status().state() == NodeState.DOWN, TIMEOUT))
           .isTrue();
       assertThat(node(swarm.view(), "w1").status().message())
           .contains(host("w1").socket().toString());
-      assertThat(swarm.await(view -> running(view, "m1") == 4, PATIENCE)).isTrue();
+      assertThat(swarm.await(view -> running(view, "m1") == 4, TIMEOUT)).isTrue();
       HOSTS.engine(host("w1"), EngineAction.THAW);
 
-      assertThat(
-              swarm.await(view -> node(view, "w1").status().state() == NodeState.READY, PATIENCE))
+      assertThat(swarm.await(view -> node(view, "w1").status().state() == NodeState.READY, TIMEOUT))
           .isTrue();
       awaitNoContainer(host("w1"));
       assertThat(running(swarm.view(), "m1")).isEqualTo(4);
@@ -126,7 +125,7 @@ class SwarmOnDockerTest {
           .services()
           .create(one.withTask(one.task().withResources(new ResourceRequirements(null, gpu, 0))));
 
-      assertThat(swarm.await(view -> running(view, "m1") + running(view, "w1") == 2, PATIENCE))
+      assertThat(swarm.await(view -> running(view, "m1") + running(view, "w1") == 2, TIMEOUT))
           .isTrue();
       for (Host host : HOSTS.all()) {
         assertThat(host.docker("inspect", "-f", "{{.Config.Env}}", containers(host)))
@@ -199,7 +198,7 @@ class SwarmOnDockerTest {
       assertThat(docker.run("version").ok()).contains("containerd"); // the engine was heard
       String run = "run -d --name guest --network desk swarm4j/base sleep 1000";
       String id = docker.run(run.split(" ")).ok().strip();
-      assertThat(swarm.await(SwarmOnDockerTest::hasToldItsAddress, PATIENCE)).isTrue();
+      assertThat(swarm.await(SwarmOnDockerTest::hasToldItsAddress, TIMEOUT)).isTrue();
       ServiceSpec seeker = ServiceSpec.of("seeker", "seeker").withConstraint("node.hostname==w1");
       swarm
           .services()
@@ -207,7 +206,7 @@ class SwarmOnDockerTest {
               seeker.withTask(
                   seeker.task().withNetworks(List.of(NetworkAttachmentSpec.of("desk")))));
 
-      assertThat(found.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+      assertThat(found.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
           .isEqualTo(host.docker("inspect", "-f", "{{.NetworkSettings.IPAddress}}", id).strip());
       docker.run("rm", "-f", "guest").ok();
     }
@@ -227,7 +226,7 @@ class SwarmOnDockerTest {
           .create(
               web.withTask(
                   web.task().withContainer(web.task().container().withMounts(List.of(volume)))));
-      assertThat(swarm.services().await("web", PATIENCE).isConverged()).isTrue();
+      assertThat(swarm.services().await("web", TIMEOUT).isConverged()).isTrue();
 
       assertThat(
               host("m1")
@@ -240,7 +239,7 @@ class SwarmOnDockerTest {
   void removedContainerIsReplacedAndUnknownImageIsTold() throws Exception {
     try (Swarm swarm = start()) {
       swarm.services().create(ServiceSpec.of("web", "swarm4j/customer"));
-      swarm.services().awaitConverged("web", PATIENCE);
+      swarm.services().awaitConverged("web", TIMEOUT);
       String name =
           swarm.view().nodes().stream()
               .filter(node -> running(swarm.view(), node.hostname()) == 1)
@@ -254,7 +253,7 @@ class SwarmOnDockerTest {
       assertThat(
               swarm.await(
                   view -> running(view, "m1") + running(view, "w1") == 1 && view.taskCount() == 2,
-                  PATIENCE))
+                  TIMEOUT))
           .isTrue();
       swarm.services().create(ServiceSpec.of("none", "swarm4j/no-such-image:1"));
       assertThat(
@@ -265,7 +264,7 @@ class SwarmOnDockerTest {
                               task ->
                                   task.state() == TaskState.REJECTED
                                       && task.status().err().contains("no-such-image")),
-                  PATIENCE))
+                  TIMEOUT))
           .isTrue();
     }
     assertThat(containers(HOSTS.host(0)) + containers(HOSTS.host(1))).isEmpty();

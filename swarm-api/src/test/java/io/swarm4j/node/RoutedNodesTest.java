@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class RoutedNodesTest {
   /** A node hears of the tasks on another a moment after they run. */
-  private static final int MOST_CALLS = 1000;
+  private static final int MAX_CALLS = 1000;
 
   @TempDir Path root;
   private final List<NodeProcess> all = new ArrayList<>();
@@ -110,7 +110,7 @@ class RoutedNodesTest {
   /** What a port answers, until so many different answers have come. */
   private static Set<String> answers(NodeProcess caller, String address, int port, int most) {
     Set<String> answers = new TreeSet<>();
-    for (int i = 0; i < MOST_CALLS && answers.size() < most; i++) {
+    for (int i = 0; i < MAX_CALLS && answers.size() < most; i++) {
       answers.add(caller.ask("call " + address + " " + port));
       assertThat(answers).as("%s:%d", address, port).doesNotContain("nothing"); // after a minute
     }

@@ -135,7 +135,7 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Takes over what an earlier life left behind, then looks for a manager. Any thread.
+   * Takes over what a previous incarnation left behind, then looks for a manager. Any thread.
    *
    * <p>While that is hindered the managers hear why.
    */
@@ -269,7 +269,7 @@ public final class Agent implements AutoCloseable {
           run = new TaskRun(Agent.this, loop, assignment.task().id());
           runs.put(run.id(), run);
           if (!assignment.task().state().isBefore(TaskState.STARTING)) {
-            run.mourn(assignment);
+            run.markLost(assignment);
           }
         }
         if (run != null) {
@@ -293,7 +293,7 @@ public final class Agent implements AutoCloseable {
 
     @Override
     public void streamPart(ToNode.StreamPart part) {
-      Objects.requireNonNull(streams).hear(part.stream(), part.part());
+      Objects.requireNonNull(streams).handle(part.stream(), part.part());
     }
 
     /**
@@ -373,7 +373,7 @@ public final class Agent implements AutoCloseable {
   }
 
   /**
-   * Ends the session, and then all tasks in good order: each gets its stop signal, and its grace
+   * Ends the session, and then all tasks gracefully: each gets its stop signal, and its grace
    * period before it is ended by force. Any thread.
    *
    * @param limit longest grace period

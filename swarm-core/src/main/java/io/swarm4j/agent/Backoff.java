@@ -16,7 +16,7 @@ final class Backoff {
   private static final Duration QUEUED = Duration.ofSeconds(5);
 
   /** Shorter than a leader waits for the last of many nodes. */
-  private static final Duration LONGEST_IF_BUSY = Duration.ofSeconds(20);
+  private static final Duration MAX_IF_BUSY = Duration.ofSeconds(20);
 
   /** The spread of the smallest swarm whose leader waits that long. */
   private static final Duration SPREAD_OF_MANY = Duration.ofMillis(500);
@@ -56,7 +56,7 @@ final class Backoff {
     range = shorter(FIRST.plus(range.multipliedBy(2)), longest);
     Duration widest = spread.compareTo(range) > 0 ? shorter(spread, longest) : range;
     Duration wait =
-        chance.between(Duration.ZERO, busy && !timing.hasFailoverTime() ? LONGEST_IF_BUSY : widest);
+        chance.between(Duration.ZERO, busy && !timing.hasFailoverTime() ? MAX_IF_BUSY : widest);
     spread = Duration.ZERO;
     busy = false;
     return wait;

@@ -77,7 +77,7 @@ final class ConnectionStream implements TaskStreams.OpenStream {
   }
 
   @Override
-  public void hear(ToTask part) {
+  public void handle(ToTask part) {
     if (part instanceof ToTask.Credit more) {
       outlet.grant(more.bytes());
     } else if (part instanceof ToTask.Input more) {

@@ -90,7 +90,7 @@ final class FollowedCheck implements RunningCheck, Container.HealthListener {
     try {
       follower.close();
     } catch (Exception failure) {
-      LOG.debug("a health check is no longer followed, but not in good order", failure);
+      LOG.debug("a health check is no longer followed, but not gracefully", failure);
     }
   }
 }

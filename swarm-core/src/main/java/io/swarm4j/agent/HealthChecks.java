@@ -69,7 +69,7 @@ final class HealthChecks implements AutoCloseable {
    * none.
    *
    * @param service what the task runs
-   * @param known its health, if it had passed in an earlier life of the agent
+   * @param known its health, if it had passed in a previous incarnation of the agent
    */
   static @Nullable HealthChecks of(
       Loop loop,

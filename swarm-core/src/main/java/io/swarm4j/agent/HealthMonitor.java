@@ -29,7 +29,7 @@ final class HealthMonitor implements RunningCheck {
   private static final int DEFAULT_RETRIES = 3;
 
   /** How long after the time-out, which the runtime is to watch, it is counted as silent. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final int SILENT = -1;
 
@@ -50,7 +50,7 @@ final class HealthMonitor implements RunningCheck {
    * Begins to probe.
    *
    * @param name name of the check in results
-   * @param verdict what is known from an earlier life of the agent, or STARTING
+   * @param verdict what is known from a previous incarnation of the agent, or STARTING
    * @param listener told of each result, once the verdict has taken it into account
    */
   HealthMonitor(
@@ -110,7 +110,7 @@ final class HealthMonitor implements RunningCheck {
     asked = answer;
     timer =
         loop.schedule(
-            timeout.plus(PATIENCE),
+            timeout.plus(TIMEOUT),
             () -> {
               overdue = true;
               judge(start, ProbeResult.late(timeout));

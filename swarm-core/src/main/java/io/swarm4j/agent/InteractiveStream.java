@@ -66,7 +66,7 @@ final class InteractiveStream implements TaskStreams.OpenStream {
   }
 
   @Override
-  public void hear(ToTask part) {
+  public void handle(ToTask part) {
     if (part instanceof ToTask.Credit more) {
       outlet.grant(more.bytes());
     } else if (part instanceof ToTask.Resize resize && interaction != null) {

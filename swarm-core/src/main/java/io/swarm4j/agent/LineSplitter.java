@@ -19,7 +19,7 @@ public final class LineSplitter extends OutputStream {
   /** What follows on a piece whose line continues. */
   public static final String GOES_ON = "…";
 
-  private static final int LONGEST_CHARACTER = 4;
+  private static final int MAX_CHARACTER = 4;
   private static final int SMALL = 16 * 1024;
 
   private final Consumer<byte[]> lines;
@@ -63,7 +63,7 @@ public final class LineSplitter extends OutputStream {
   private void cut() {
     byte[] all = unfinished.toByteArray();
     int end = all.length;
-    while (end > all.length - LONGEST_CHARACTER && isWithinCharacter(all[end - 1])) {
+    while (end > all.length - MAX_CHARACTER && isWithinCharacter(all[end - 1])) {
       end--;
     }
     if (end > 0 && (all[end - 1] & 0x80) != 0) {

@@ -54,7 +54,7 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
   }
 
   @Override
-  public void hear(ToTask part) {
+  public void handle(ToTask part) {
     if (part instanceof ToTask.Credit more) {
       outlet.grant(more.bytes());
     }
@@ -66,7 +66,7 @@ final class LogStream implements TaskStreams.OpenStream, LogSink {
     try {
       reading.close();
     } catch (Exception failed) {
-      LOG.debug("a reading could not be closed in good order", failed);
+      LOG.debug("a reading could not be closed gracefully", failed);
     }
   }
 }

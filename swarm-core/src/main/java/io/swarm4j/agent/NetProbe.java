@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class NetProbe {
   private static final int HEALTHY_FROM = 200;
   private static final int HEALTHY_BEFORE = 400;
-  private static final int LONGEST_LINE = 512;
+  private static final int MAX_LINE_LENGTH = 512;
 
   private NetProbe() {}
 
@@ -57,7 +57,7 @@ public final class NetProbe {
               + port
               + "\r\nUser-Agent: swarm4j-probe\r\nConnection: close\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
-      return judge(firstLine(new BufferedInputStream(socket.getInputStream(), LONGEST_LINE)));
+      return judge(firstLine(new BufferedInputStream(socket.getInputStream(), MAX_LINE_LENGTH)));
     } catch (IOException failure) {
       return failed(address, port, failure);
     }
@@ -66,7 +66,7 @@ public final class NetProbe {
   /** The first line, or as much of it as a status line can be long: the server is not trusted. */
   private static String firstLine(InputStream in) throws IOException {
     StringBuilder line = new StringBuilder();
-    for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LONGEST_LINE; c = in.read()) {
+    for (int c = in.read(); c >= 0 && c != '\n' && line.length() < MAX_LINE_LENGTH; c = in.read()) {
       line.append((char) c);
     }
     return line.toString().strip();

@@ -33,7 +33,7 @@ final class NodeMeter {
   private static final Duration REMEMBERED_FOR = Duration.ofMinutes(5);
 
   /** They have to fit into the message that registers the node. */
-  private static final int MOST_REMEMBERED = 100_000;
+  private static final int MAX_REMEMBERED = 100_000;
 
   private final Loop loop;
   private final Function<TaskId, @Nullable Container> containers;
@@ -180,7 +180,7 @@ final class NodeMeter {
     MonotonicTime outdated = now.minus(REMEMBERED_FOR);
     Iterator<Remembered> oldest = remembered.values().iterator();
     while (oldest.hasNext()
-        && (oldest.next().since().isBefore(outdated) || remembered.size() > MOST_REMEMBERED)) {
+        && (oldest.next().since().isBefore(outdated) || remembered.size() > MAX_REMEMBERED)) {
       oldest.remove();
     }
   }

@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
  * <p>Thread-safe. Messages go out on the agent's loop, in order.
  */
 final class OutputSender<T> {
-  private static final long MOST_WAITING = 64 * 1024;
+  private static final long MAX_WAITING = 64 * 1024;
   private static final long LARGEST_MESSAGE = 64 * 1024;
 
   private final Loop loop;
@@ -59,7 +59,7 @@ final class OutputSender<T> {
   void put(T piece) {
     lock.lock();
     try {
-      while (waitingCost >= MOST_WAITING && !closed && !loop.isCurrent()) {
+      while (waitingCost >= MAX_WAITING && !closed && !loop.isCurrent()) {
         room.await();
       }
       if (!closed) {
@@ -135,7 +135,7 @@ final class OutputSender<T> {
           break;
         }
       }
-      if (waitingCost < MOST_WAITING) {
+      if (waitingCost < MAX_WAITING) {
         room.signalAll();
       }
     } finally {

@@ -30,7 +30,7 @@ final class OwnStreams implements NodeStreams {
 
   OwnStreams(Loop loop, Function<TaskId, @Nullable Container> containers, NodeMeter meter) {
     this.loop = loop;
-    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, this::hear);
+    this.streams = new TaskStreams(loop, NO_SESSION, containers, meter, this::handle);
   }
 
   @Override
@@ -39,7 +39,7 @@ final class OwnStreams implements NodeStreams {
     loop.execute(
         () -> {
           receivers.put(id, receiver);
-          streams.hear(id, new ToTask.Open(request, credit));
+          streams.handle(id, new ToTask.Open(request, credit));
         });
     return part ->
         loop.execute(
@@ -47,11 +47,11 @@ final class OwnStreams implements NodeStreams {
               if (part instanceof ToTask.Cancel) {
                 receivers.remove(id);
               }
-              streams.hear(id, part);
+              streams.handle(id, part);
             });
   }
 
-  private void hear(ToManager.StreamPart message) {
+  private void handle(ToManager.StreamPart message) {
     FromTask part = message.part();
     Consumer<FromTask> receiver =
         part instanceof End ? receivers.remove(message.stream()) : receivers.get(message.stream());

@@ -9,20 +9,20 @@ import java.nio.charset.StandardCharsets;
  * Thread-safe.
  */
 public final class ProbeOutput extends OutputStream {
-  private static final int MOST = 4096;
+  private static final int MAX_COUNT = 4096;
 
   private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
 
   @Override
   public synchronized void write(int b) {
-    if (kept.size() < MOST) {
+    if (kept.size() < MAX_COUNT) {
       kept.write(b);
     }
   }
 
   @Override
   public synchronized void write(byte[] bytes, int from, int count) {
-    kept.write(bytes, from, Math.min(count, MOST - kept.size()));
+    kept.write(bytes, from, Math.min(count, MAX_COUNT - kept.size()));
   }
 
   /** What was kept, as text. */

@@ -71,9 +71,9 @@ public interface Runtime extends AutoCloseable {
   }
 
   /**
-   * Finds what an earlier life of this runtime left behind: what still runs and can be taken over
-   * is returned, and so is what has ended meanwhile, if it is known how; all else that belonged to
-   * it is ended and removed. What is not its own is never touched.
+   * Finds what a previous incarnation of this runtime left behind: what still runs and can be taken
+   * over is returned, and so is what has ended meanwhile, if it is known how; all else that
+   * belonged to it is ended and removed. What is not its own is never touched.
    */
   CompletionStage<List<Container>> recover();
 

@@ -36,7 +36,7 @@ final class ShutdownReport {
   private static final Duration RETRY = Duration.ofMillis(50);
 
   /** Failures in a row after which no manager is asked any more; one may only name the leader. */
-  private static final int MOST_FAILURES = 4;
+  private static final int MAX_FAILURES = 4;
 
   private final NodeId node;
   private final Loop loop;
@@ -59,7 +59,7 @@ final class ShutdownReport {
     this.node = node;
     this.loop = loop;
     this.managers = managers;
-    this.failures = connected ? 0 : MOST_FAILURES;
+    this.failures = connected ? 0 : MAX_FAILURES;
   }
 
   /** Adds the status of a task, if it has ended. */
@@ -85,14 +85,14 @@ final class ShutdownReport {
             LIMIT,
             () -> {
               hangUp();
-              failures = MOST_FAILURES;
+              failures = MAX_FAILURES;
               done.complete(null);
             });
     var unused = done.thenRun(limit::cancel);
   }
 
   private void send() {
-    if (unheard.isEmpty() || failures >= MOST_FAILURES) {
+    if (unheard.isEmpty() || failures >= MAX_FAILURES) {
       busy = false;
       if (finished != null) {
         finished.complete(null);

@@ -56,7 +56,10 @@ public abstract class SteppedContainer implements Container {
     this.loop = loop;
   }
 
-  /** Resumes from where an earlier life was: it has started. Before anybody else knows of this. */
+  /**
+   * Resumes from where a previous incarnation was: it has started. Before anybody else knows of
+   * this.
+   */
   protected final void resume(ContainerStatus status) {
     prepareAsked = true;
     startAsked = true;

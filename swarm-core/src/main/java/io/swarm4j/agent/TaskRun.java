@@ -111,10 +111,11 @@ final class TaskRun {
   }
 
   /**
-   * The task was started here in an earlier life of the node, and nothing is left of it. It has
-   * ended with the node, which is no failure of its own; a task is used once, so another follows.
+   * The task was started here in a previous incarnation of the node, and nothing is left of it. It
+   * has ended with the node, which is no failure of its own; a task is used once, so another
+   * follows.
    */
-  void mourn(Assignment latest) {
+  void markLost(Assignment latest) {
     assignment = latest;
     status = latest.task().status();
     if (latest.task().isDesiredAlive()) {
@@ -168,7 +169,7 @@ final class TaskRun {
               : new TaskStatus(
                   TaskState.STARTING, loop.now(), "starting", "", null, known.container());
       Container running = Objects.requireNonNull(container);
-      if (known.container() == null) { // the earlier life could not tell any more
+      if (known.container() == null) { // the previous incarnation could not tell any more
         then(running.start(), this::found);
       } else {
         watch(running);

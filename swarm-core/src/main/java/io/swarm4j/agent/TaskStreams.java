@@ -50,7 +50,7 @@ final class TaskStreams {
     this.out = out;
   }
 
-  void hear(long id, ToTask part) {
+  void handle(long id, ToTask part) {
     OpenStream stream = open.get(id);
     if (part instanceof ToTask.Open begin) {
       if (stream == null) { // else the message has come twice
@@ -62,7 +62,7 @@ final class TaskStreams {
       open.remove(id);
       stream.cancel();
     } else {
-      stream.hear(part);
+      stream.handle(part);
     }
   }
 
@@ -178,7 +178,7 @@ final class TaskStreams {
     void start(Container container);
 
     /** Takes what the manager says. */
-    void hear(ToTask part);
+    void handle(ToTask part);
 
     /** Ends it without a further word. */
     void cancel();

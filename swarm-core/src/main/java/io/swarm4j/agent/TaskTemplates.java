@@ -113,7 +113,7 @@ final class TaskTemplates implements Template.Values {
   }
 
   /**
-   * A variable's value. Other variables stand in it as they are written, lest there be a circle.
+   * A variable's value. Other variables stand in it as they are written, so that there is no cycle.
    */
   private String variable(String name, String value) {
     inVariable = true;

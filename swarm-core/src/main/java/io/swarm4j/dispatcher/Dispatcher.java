@@ -133,9 +133,9 @@ public final class Dispatcher implements Reconciler {
     /** Takes what the node says. Any thread. */
     public void hear(ToManager message) {
       if (message instanceof ToManager.StreamPart part) {
-        streams.hear(session, part); // not by way of the loop, which has better things to do
+        streams.handle(session, part); // not by way of the loop, which has better things to do
       } else {
-        loop.execute(() -> Dispatcher.this.hear(this, message));
+        loop.execute(() -> Dispatcher.this.handle(this, message));
       }
     }
 
@@ -161,7 +161,7 @@ public final class Dispatcher implements Reconciler {
     return new Peer(out);
   }
 
-  private void hear(Peer peer, ToManager message) {
+  private void handle(Peer peer, ToManager message) {
     Session session = peer.session;
     if (message instanceof ToManager.Register register) {
       register(peer, register);

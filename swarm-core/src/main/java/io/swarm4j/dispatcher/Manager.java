@@ -113,7 +113,7 @@ public final class Manager {
   }
 
   /**
-   * Gives up leadership and ends all components, in good order. Any thread.
+   * Gives up leadership and ends all components, gracefully. Any thread.
    *
    * @return completes on the loop, which may be closed then
    */

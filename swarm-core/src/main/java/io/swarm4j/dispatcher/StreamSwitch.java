@@ -38,7 +38,7 @@ final class StreamSwitch implements NodeStreams {
   private static void cutOff(Session session, long id, String why) {
     Listener listener = session.streams.remove(id);
     if (listener != null) {
-      listener.hear(end("node " + session.node + " is not available: " + why));
+      listener.handle(end("node " + session.node + " is not available: " + why));
     }
   }
 
@@ -51,7 +51,7 @@ final class StreamSwitch implements NodeStreams {
     Listener listener = new Listener(receiver);
     Session session = sessions.get(node);
     if (session == null) {
-      listener.hear(end("node " + node + " is not available: it has no session"));
+      listener.handle(end("node " + node + " is not available: it has no session"));
       return part -> {};
     }
     long id = lastStream.incrementAndGet();
@@ -80,7 +80,7 @@ final class StreamSwitch implements NodeStreams {
   }
 
   /** Takes what a node says; parts of streams that are over, or not its own, are dropped. */
-  void hear(@Nullable Session session, ToManager.StreamPart message) {
+  void handle(@Nullable Session session, ToManager.StreamPart message) {
     if (session == null || session.id != message.session()) {
       return;
     }
@@ -89,7 +89,7 @@ final class StreamSwitch implements NodeStreams {
             ? session.streams.remove(message.stream())
             : session.streams.get(message.stream());
     if (listener != null) {
-      listener.hear(message.part());
+      listener.handle(message.part());
     }
   }
 
@@ -102,7 +102,7 @@ final class StreamSwitch implements NodeStreams {
       this.receiver = receiver;
     }
 
-    synchronized void hear(FromTask part) {
+    synchronized void handle(FromTask part) {
       if (!over) {
         over = part instanceof FromTask.End;
         receiver.accept(part);

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class UsageHandover {
   private static final Duration CONFIRMATION = Duration.ofMillis(500);
   private static final Duration REGISTRATION = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final Loop loop;
   private final ControlLoop writes;
@@ -53,11 +53,11 @@ final class UsageHandover {
   /** Completes once this leader knows what earlier ones have answered. */
   CompletionStage<Void> received() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    look(done, MonotonicTime.now(loop).plus(REGISTRATION));
+    check(done, MonotonicTime.now(loop).plus(REGISTRATION));
     return done;
   }
 
-  private void look(CompletableFuture<Void> done, MonotonicTime end) {
+  private void check(CompletableFuture<Void> done, MonotonicTime end) {
     if (received) {
       done.complete(null);
       return;
@@ -72,7 +72,7 @@ final class UsageHandover {
                 received = true;
                 done.complete(null);
               } else if (MonotonicTime.now(loop).isBefore(end)) {
-                loop.schedule(LOOK, () -> look(done, end));
+                loop.schedule(POLL_INTERVAL, () -> check(done, end));
               } else {
                 done.completeExceptionally(
                     new UnavailableException(

@@ -40,7 +40,7 @@ final class UsageLedger implements Reconciler {
   private static final Duration CHECKPOINT = Duration.ofMinutes(1);
 
   /** Of so many deleted tasks, connections that a balancer reports late are still counted. */
-  private static final int MOST_DELETED = 10_000;
+  private static final int MAX_DELETED = 10_000;
 
   private final Map<UsageAccountId, UsageAccount> unstored = new LinkedHashMap<>();
   private final Set<UsageAccountId> due = new LinkedHashSet<>();
@@ -180,7 +180,7 @@ final class UsageLedger implements Reconciler {
     UsageAccountId scope = task.attachments().isEmpty() ? null : scopeAccount(tx, task.scope());
     if (scope != null) {
       deleted.put(task.id(), new Owner(task.serviceId(), task.scope(), scope));
-      if (deleted.size() > MOST_DELETED) {
+      if (deleted.size() > MAX_DELETED) {
         deleted.remove(deleted.keySet().iterator().next());
       }
     }

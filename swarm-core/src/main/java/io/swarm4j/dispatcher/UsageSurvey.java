@@ -124,11 +124,11 @@ final class UsageSurvey {
           node.id(),
           new TaskRequest.Meter(measure),
           0,
-          part -> loop.execute(() -> hear(node, part)));
+          part -> loop.execute(() -> handle(node, part)));
     }
   }
 
-  private void hear(Node node, FromTask part) {
+  private void handle(Node node, FromTask part) {
     if (part instanceof FromTask.Measured measured) {
       if (samples.putIfAbsent(node.id(), measured.samples()) != null) {
         return; // the message has come twice

@@ -16,7 +16,7 @@ import java.util.Set;
  * @param weight how much it counts as a wish, from 1 to 100; 0 if it must hold
  */
 public record Affinity(Kind kind, String service, String attribute, int weight) {
-  static final int MOST_WEIGHT = 100;
+  static final int MAX_WEIGHT = 100;
   private static final String BY = "by";
 
   /** Together or not. */
@@ -37,7 +37,7 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
     return check
         .that(isAttribute(attribute), "attribute", attribute, NodeAttribute.ACCEPTED)
         .that(
-            weight >= 0 && weight <= MOST_WEIGHT,
+            weight >= 0 && weight <= MAX_WEIGHT,
             "weight",
             weight,
             "1 to 100 for a wish, 0 for what must hold");

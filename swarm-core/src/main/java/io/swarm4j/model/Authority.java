@@ -71,7 +71,7 @@ public record Authority(
    *
    * @param root the new root certificate, PEM
    * @param key its private key, PKCS#8
-   * @param crossSigned the new root's key certified by the present root, PEM: who trusts the
+   * @param crossSigned the new root's key certified by the current root, PEM: who trusts the
    *     present root only accepts what the new one signs
    * @param since when the change began
    */

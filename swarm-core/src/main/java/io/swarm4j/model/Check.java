@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Check {
   /** Longest duration that fits the nanosecond fields of the Engine API, about 292 years. */
-  private static final Duration LONGEST = Duration.ofNanos(Long.MAX_VALUE);
+  private static final Duration MAX_DURATION = Duration.ofNanos(Long.MAX_VALUE);
 
   private final String type;
   private final List<Fault> faults = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Check {
   /** Durations are never negative and fit 64-bit nanoseconds. */
   public Check duration(@Nullable Duration value, String component) {
     return that(
-        value == null || (!value.isNegative() && value.compareTo(LONGEST) <= 0),
+        value == null || (!value.isNegative() && value.compareTo(MAX_DURATION) <= 0),
         component,
         value,
         "a duration from 0 to 292 years");

@@ -69,10 +69,10 @@ public record ClusterSpec(
   private static final String ONLY_NAME = "default";
   private static final Duration USUAL_HISTORY = Duration.ofDays(7);
   private static final long USUAL_HISTORY_BYTES = 8_000_000;
-  private static final long LEAST_HISTORY_BYTES = 10_000;
-  private static final long MOST_HISTORY_BYTES = 1_000_000_000;
+  private static final long MIN_HISTORY_BYTES = 10_000;
+  private static final long MAX_HISTORY_BYTES = 1_000_000_000;
   private static final int USUAL_REPLICA_LIMIT = 1_000_000;
-  private static final Duration SHORTEST_HEARTBEAT = Duration.ofMillis(10);
+  private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
 
   /** Docker's defaults. */
   public static final ClusterSpec DEFAULT =
@@ -256,7 +256,7 @@ public record ClusterSpec(
         .that(replicaLimit >= 1, "replicaLimit", replicaLimit, "1 or more")
         .that(specHistoryLimit >= 1, "specHistoryLimit", specHistoryLimit, "1 or more")
         .that(
-            heartbeatPeriod.compareTo(SHORTEST_HEARTBEAT) >= 0,
+            heartbeatPeriod.compareTo(MIN_HEARTBEAT) >= 0,
             "heartbeatPeriod",
             heartbeatPeriod,
             "at least 10ms")
@@ -264,10 +264,10 @@ public record ClusterSpec(
         .duration(orphanAfter, "orphanAfter")
         .duration(historyAge, "historyAge")
         .that(
-            historyBytes >= LEAST_HISTORY_BYTES && historyBytes <= MOST_HISTORY_BYTES,
+            historyBytes >= MIN_HISTORY_BYTES && historyBytes <= MAX_HISTORY_BYTES,
             "historyBytes",
             historyBytes,
-            "from " + LEAST_HISTORY_BYTES + " to " + MOST_HISTORY_BYTES)
+            "from " + MIN_HISTORY_BYTES + " to " + MAX_HISTORY_BYTES)
         .that(
             certificateExpiry.compareTo(Duration.ofHours(1)) >= 0,
             "certificateExpiry",

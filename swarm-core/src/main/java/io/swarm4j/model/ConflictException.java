@@ -36,7 +36,7 @@ public class ConflictException extends SwarmException {
     return kind;
   }
 
-  /** A write that was based on a version which is no longer the present one. */
+  /** A write that was based on a version which is no longer the current one. */
   public static ConflictException outOfSequence(String kind, String name, long given, long actual) {
     return new ConflictException(
         Kind.OUT_OF_SEQUENCE,

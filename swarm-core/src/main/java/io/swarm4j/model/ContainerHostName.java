@@ -3,7 +3,7 @@ package io.swarm4j.model;
 /** The host name of a task as its container has it, on which runtimes and name servers agree. */
 @Internal
 public final class ContainerHostName {
-  private static final int LONGEST = 63;
+  private static final int MAX_LENGTH = 63;
 
   private ContainerHostName() {}
 
@@ -15,6 +15,6 @@ public final class ContainerHostName {
    */
   public static String of(String ofTask, boolean chosen) {
     String name = chosen ? ofTask : ofTask.replace('.', '-');
-    return name.substring(0, Math.min(name.length(), LONGEST));
+    return name.substring(0, Math.min(name.length(), MAX_LENGTH));
   }
 }

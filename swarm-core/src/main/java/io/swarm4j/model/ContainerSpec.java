@@ -89,7 +89,7 @@ public record ContainerSpec(
   /** Default time between stop signal and kill, the same as in Docker. */
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
-  private static final int LONGEST_IMAGE = 512;
+  private static final int MAX_IMAGE_LENGTH = 512;
   private static final Pattern IMAGE =
       Pattern.compile(
           "[a-zA-Z0-9][a-zA-Z0-9._-]*(:[0-9]+)?(/[a-zA-Z0-9][a-zA-Z0-9._-]*)*" // host, port and
@@ -190,7 +190,7 @@ public record ContainerSpec(
         .that(
             image == null
                 || image.isEmpty()
-                || (image.length() <= LONGEST_IMAGE && IMAGE.matcher(image).matches()),
+                || (image.length() <= MAX_IMAGE_LENGTH && IMAGE.matcher(image).matches()),
             "image",
             image,
             "a valid repository/tag: name[:tag][@digest]")

@@ -15,7 +15,7 @@ import java.util.Map;
 public record Drain(Instant since, Instant until, int tasks) {
   private static final String PREFIX = "swarm4j.drain.";
   private static final String TIMEOUT = "timeout";
-  private static final Duration LONGEST = Duration.ofDays(10_000);
+  private static final Duration MAX_DURATION = Duration.ofDays(10_000);
 
   /** How long tasks may stay on a drained node whose labels say nothing. */
   public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
@@ -46,7 +46,7 @@ public record Drain(Instant since, Instant until, int tasks) {
   public static Map<String, String> addedTo(Map<String, String> labels, Duration timeout) {
     Check.of("Drain")
         .that(
-            !timeout.isNegative() && timeout.compareTo(LONGEST) <= 0,
+            !timeout.isNegative() && timeout.compareTo(MAX_DURATION) <= 0,
             "timeout",
             timeout,
             "a time from 0 to 10,000 days")

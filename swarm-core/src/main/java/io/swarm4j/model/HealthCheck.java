@@ -29,7 +29,7 @@ public record HealthCheck(
   public static final HealthCheck DISABLED =
       new HealthCheck(new Probe.Disabled(), null, null, 0, null, null);
 
-  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration MIN_DURATION = Duration.ofMillis(1);
 
   public HealthCheck {
     Check check = Check.of("HealthCheck").present(probe, "probe");
@@ -54,7 +54,7 @@ public record HealthCheck(
   private static void shortest(Check check, @Nullable Duration value, String component) {
     check.duration(value, component);
     check.that(
-        value == null || value.isZero() || value.isNegative() || value.compareTo(SHORTEST) >= 0,
+        value == null || value.isZero() || value.isNegative() || value.compareTo(MIN_DURATION) >= 0,
         component,
         value,
         "0 (default) or at least 1ms");

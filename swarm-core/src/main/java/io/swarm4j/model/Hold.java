@@ -43,7 +43,7 @@ public record Hold(
     completedJobs = Copies.list(completedJobs);
   }
 
-  /** The same in a stage, which begins now unless it is the present one. */
+  /** The same in a stage, which begins now unless it is the current one. */
   public Hold in(Stage next, Instant now) {
     return next == stage
         ? this

@@ -42,7 +42,7 @@ public record JobPolicy(
   public static final int DEFAULT_KEEP = 10;
 
   /** The job is stored anew with all its runs whenever one of them begins or ends. */
-  private static final int MOST_CONCURRENT_RUNS = 256;
+  private static final int MAX_CONCURRENT_RUNS = 256;
 
   /** With one run at a time, unless its schedule allows more. */
   public JobPolicy(
@@ -65,10 +65,10 @@ public record JobPolicy(
         .duration(deadline, "deadline")
         .that(keepRuns >= 1, "keepRuns", keepRuns, "1 or more, 0 for " + DEFAULT_KEEP)
         .that(
-            concurrentRuns >= 0 && concurrentRuns <= MOST_CONCURRENT_RUNS,
+            concurrentRuns >= 0 && concurrentRuns <= MAX_CONCURRENT_RUNS,
             "concurrentRuns",
             concurrentRuns,
-            "1 to " + MOST_CONCURRENT_RUNS + ", or 0 for one")
+            "1 to " + MAX_CONCURRENT_RUNS + ", or 0 for one")
         .that(
             concurrentRuns <= 1 || onRequest,
             Fault.Code.CONTRADICTION,

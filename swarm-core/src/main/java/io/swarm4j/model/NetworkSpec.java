@@ -93,14 +93,14 @@ public record NetworkSpec(
   public record IpPool(
       Subnet subnet, @Nullable Subnet range, @Nullable Ip gateway, Map<String, Ip> reserved) {
 
-    private static final int LONGEST_PREFIX_V4 = 30; // two usable addresses at the least
+    private static final int MAX_PREFIX_V4 = 30; // two usable addresses at the least
 
     public IpPool {
       reserved = Copies.map(reserved);
       Check check = Check.of("IpPool");
       check
           .that(
-              !subnet.address().isV4() || subnet.prefix() <= LONGEST_PREFIX_V4,
+              !subnet.address().isV4() || subnet.prefix() <= MAX_PREFIX_V4,
               "subnet",
               subnet,
               "a prefix of at most 30, which leaves two addresses")

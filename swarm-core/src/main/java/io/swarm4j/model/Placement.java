@@ -34,7 +34,7 @@ public record Placement(
     @SinceLevel(2) int priority)
     implements PlacementBuilder.With {
 
-  private static final int MOST_PRIORITY = 1000;
+  private static final int MAX_PRIORITY = 1000;
 
   /** Any node. */
   public static final Placement ANYWHERE = new Placement(List.of(), List.of(), 0, List.of());
@@ -71,7 +71,7 @@ public record Placement(
                 maxReplicasPerNode,
                 "0 (no limit) or more")
             .that(
-                priority >= -MOST_PRIORITY && priority <= MOST_PRIORITY,
+                priority >= -MAX_PRIORITY && priority <= MAX_PRIORITY,
                 "priority",
                 priority,
                 "-1000 to 1000");

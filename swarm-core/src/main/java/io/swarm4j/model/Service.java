@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     #MOST_ROLLOUTS}
  * @param envKnownFrom first version of the spec that tells which variables of the image are hidden,
  *     and the order of the others; 0 for none: version 0.1.0 left that out
- * @param repeated whether a client of the Docker Engine API has sent the present spec once more, so
+ * @param repeated whether a client of the Docker Engine API has sent the current spec once more, so
  *     that it sees that as the previous one, too; a rollback still returns to an earlier one
  * @param hold what the release in {@code spec} waits for before it replaces tasks; null unless it
  *     is held
@@ -190,7 +190,7 @@ public record Service(
         declaredReplicas);
   }
 
-  /** This service as if its present spec had not been rolled out yet. */
+  /** This service as if its current spec had not been rolled out yet. */
   public Service withoutUpdateStatus() {
     return new Service(
         id,

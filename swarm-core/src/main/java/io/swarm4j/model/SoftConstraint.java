@@ -14,7 +14,7 @@ public record SoftConstraint(Constraint constraint, int weight) {
   public SoftConstraint {
     Check.of("SoftConstraint")
         .present(constraint, "constraint")
-        .that(weight >= 1 && weight <= Affinity.MOST_WEIGHT, "weight", weight, "1 to 100")
+        .that(weight >= 1 && weight <= Affinity.MAX_WEIGHT, "weight", weight, "1 to 100")
         .orThrow();
   }
 

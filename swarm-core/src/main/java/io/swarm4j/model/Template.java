@@ -39,7 +39,7 @@ public final class Template {
           "Task.Name",
           "Task.Slot");
 
-  private static final int MOST_FAULTS = 100;
+  private static final int MAX_FAULTS = 100;
 
   private final List<Part> parts;
   private final List<Map.Entry<String, Mistake>> mistakes = new ArrayList<>();
@@ -56,7 +56,7 @@ public final class Template {
         TemplateReader.read(
             text,
             (source, why) -> {
-              if (mistakes.size() < MOST_FAULTS) {
+              if (mistakes.size() < MAX_FAULTS) {
                 mistakes.add(Map.entry(source, why));
               }
             });
@@ -230,7 +230,7 @@ public final class Template {
             values,
             budget,
             (source, why) -> {
-              if (faults.size() < MOST_FAULTS || budget.isExhausted()) {
+              if (faults.size() < MAX_FAULTS || budget.isExhausted()) {
                 faults.add(fault(component, source, why));
               }
             });

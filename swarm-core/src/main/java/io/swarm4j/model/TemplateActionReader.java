@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads what stands in one pair of double braces of a {@link Template}. */
 final class TemplateActionReader {
   /** Functions and parentheses of one action, and arguments of each; keeps its tree small. */
-  private static final int MOST_NESTED = 100;
+  private static final int MAX_NESTED = 100;
 
   private static final Pattern VARIABLES =
       Pattern.compile("(\\$\\w+)\\s*(?:,\\s*(\\$\\w+)\\s*)?(:?=)");
@@ -76,15 +76,15 @@ final class TemplateActionReader {
   }
 
   private Term command(@Nullable Term piped) {
-    if (++nested > MOST_NESTED) {
-      throw new Mistake("at most " + MOST_NESTED + " functions and parentheses");
+    if (++nested > MAX_NESTED) {
+      throw new Mistake("at most " + MAX_NESTED + " functions and parentheses");
     }
     Term first = operand();
     List<Term> arguments = new ArrayList<>();
     while (hasOperand()) {
       arguments.add(operand());
-      if (arguments.size() > MOST_NESTED) {
-        throw new Mistake("at most " + MOST_NESTED + " arguments");
+      if (arguments.size() > MAX_NESTED) {
+        throw new Mistake("at most " + MAX_NESTED + " arguments");
       }
     }
     if (piped != null) {

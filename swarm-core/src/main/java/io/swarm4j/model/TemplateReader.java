@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Cuts the text of a {@link Template} into its parts, and continues after errors. */
 final class TemplateReader {
-  private static final int LONGEST_SHOWN = 40;
+  private static final int MAX_SHOWN = 40;
   private static final int DEEPEST = 100;
   private static final Set<String> BLOCKS = Set.of("if", "with", "range");
 
@@ -145,7 +145,7 @@ final class TemplateReader {
     int close = open < 0 ? -1 : close(open + 2);
     if (close < 0) {
       if (open >= 0) {
-        String begin = text.substring(open, Math.min(text.length(), open + LONGEST_SHOWN));
+        String begin = text.substring(open, Math.min(text.length(), open + MAX_SHOWN));
         mistakes.accept(
             begin,
             new Mistake(

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** What a {@link Reconciler} may ask of its surroundings. For use on the leader's loop only. */
 public interface Control {
 
-  /** The present time. */
+  /** The current time. */
   Instant now();
 
   /** New ids. */

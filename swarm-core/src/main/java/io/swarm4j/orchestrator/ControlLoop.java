@@ -42,10 +42,10 @@ public final class ControlLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
 
   /** Proposals under way from which the next turn waits; what arrives meanwhile is coalesced. */
-  private static final int MOST_IN_FLIGHT = 16;
+  private static final int MAX_IN_FLIGHT = 16;
 
   /** Rounds of follow-ups in one turn; more than that are left to the next. */
-  private static final int MOST_ROUNDS = 64;
+  private static final int MAX_ROUNDS = 64;
 
   private static final Duration RESTART_PAUSE = Duration.ofSeconds(1);
 
@@ -148,7 +148,7 @@ public final class ControlLoop implements AutoCloseable {
     if (!leading || closed || suspended) {
       return;
     }
-    if (store.inFlight() >= MOST_IN_FLIGHT) {
+    if (store.inFlight() >= MAX_IN_FLIGHT) {
       return; // the next commit plans a turn
     }
     again = false;
@@ -216,7 +216,7 @@ public final class ControlLoop implements AutoCloseable {
   /** Lets each stage see what it has not seen, until none writes any more. */
   private void followUp(StoreTransaction tx) {
     int read = 0;
-    for (int round = 0; round < MOST_ROUNDS; round++) {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
       boolean any = false;
       for (Stage stage : stages) {
         read = distribute(tx, read);

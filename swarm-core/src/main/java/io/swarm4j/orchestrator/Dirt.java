@@ -13,7 +13,7 @@ import io.swarm4j.store.State;
 public final class Dirt {
   private Dirt() {}
 
-  /** Whether {@code task} is to be replaced by one with the present spec. */
+  /** Whether {@code task} is to be replaced by one with the current spec. */
   public static boolean isDirty(State state, Service service, Task task) {
     return OutdatedTasks.isOutdated(state, service, task);
   }

@@ -23,7 +23,7 @@ final class Feasibility {
   private Feasibility() {}
 
   /**
-   * Why no node can take a task of the present spec, so that to begin would only end tasks that
+   * Why no node can take a task of the current spec, so that to begin would only end tasks that
    * run; empty if one can, or nothing runs.
    */
   static String obstacle(Transaction tx, Service service) {

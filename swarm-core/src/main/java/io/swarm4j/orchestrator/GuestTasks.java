@@ -23,7 +23,7 @@ public final class GuestTasks implements Reconciler {
 
   @Override
   public void begin(Control control, Transaction tx) {
-    lookAtAll(tx);
+    checkAll(tx);
   }
 
   @Override
@@ -31,12 +31,12 @@ public final class GuestTasks implements Reconciler {
     boolean nodeRemoved = false;
     for (Change change : changes) {
       if (change.after() instanceof Task task && isRefused(task)) {
-        lookAt(tx, tx.service(task.serviceId()));
+        inspect(tx, tx.service(task.serviceId()));
       }
       nodeRemoved |= change.after() == null && change.before() instanceof Node;
     }
     if (nodeRemoved) {
-      lookAtAll(tx);
+      checkAll(tx);
     }
   }
 
@@ -46,11 +46,11 @@ public final class GuestTasks implements Reconciler {
         && task.scope().isEmpty(); // a tenant's label must not lead around its quota
   }
 
-  private static void lookAtAll(Transaction tx) {
-    List.copyOf(tx.services()).forEach(service -> lookAt(tx, service));
+  private static void checkAll(Transaction tx) {
+    List.copyOf(tx.services()).forEach(service -> inspect(tx, service));
   }
 
-  private static void lookAt(Transaction tx, @Nullable Service service) {
+  private static void inspect(Transaction tx, @Nullable Service service) {
     NodeId node = service == null ? null : GuestServices.nodeOf(service.spec());
     if (service == null || node == null || service.isRemoved()) {
       return;

@@ -24,7 +24,7 @@ final class Holds {
   private Holds() {}
 
   /**
-   * The service with its present spec held.
+   * The service with its current spec held.
    *
    * @param stable version of the spec that runs meanwhile; 0 for none
    * @param lastChange the revision at which the service was changed before; see {@link
@@ -52,7 +52,7 @@ final class Holds {
         new UpdateStatus(UpdateStatus.State.UPDATING, tx.now(), null, "release held"));
   }
 
-  /** The held service whose canaries have to run its present spec. */
+  /** The held service whose canaries have to run its current spec. */
   static Service renewed(Service service) {
     Hold hold = Objects.requireNonNull(service.hold());
     return with(service, hold, service.specVersion(), hold.promoted());

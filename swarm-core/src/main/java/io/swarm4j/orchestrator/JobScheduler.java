@@ -35,7 +35,7 @@ public final class JobScheduler implements Reconciler {
   private static final Duration ON_TIME = Duration.ofMinutes(1);
 
   /** Most due times that are made up for, so that a schedule cannot run wild after a long pause. */
-  private static final int MOST_MISSED = 100;
+  private static final int MAX_MISSED = 100;
 
   private static final Duration CLOCK_CHECK_INTERVAL = Duration.ofSeconds(30);
   private static final Duration MAX_DRIFT = Duration.ofSeconds(1);
@@ -59,7 +59,7 @@ public final class JobScheduler implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    tx.services().forEach(service -> look(tx, service));
+    tx.services().forEach(service -> check(tx, service));
   }
 
   @Override
@@ -69,7 +69,7 @@ public final class JobScheduler implements Reconciler {
         Service present = tx.service(after.id());
         if (present != null) {
           boolean anew = change.before() instanceof Service was && isOtherwise(was, after);
-          look(tx, anew ? fromNowOn(tx, present) : present);
+          check(tx, anew ? fromNowOn(tx, present) : present);
         }
       } else if (change.before() instanceof Service gone && change.after() == null) {
         cancel(alarms.remove(gone.id()));
@@ -90,7 +90,7 @@ public final class JobScheduler implements Reconciler {
         service.withJob(status.withSchedule(tx.now(), queues ? status.waiting() : List.of())));
   }
 
-  private void look(Transaction tx, Service service) {
+  private void check(Transaction tx, Service service) {
     cancel(alarms.remove(service.id()));
     if (service.isRemoved() || !service.spec().mode().isJob()) {
       return;
@@ -128,7 +128,7 @@ public final class JobScheduler implements Reconciler {
     for (ServiceId id : List.copyOf(alarms.keySet())) {
       Service service = tx.service(id);
       if (service != null && (stepped || isAhead(tx, service))) {
-        look(tx, service);
+        check(tx, service);
       }
     }
     planClockCheck();
@@ -186,14 +186,14 @@ public final class JobScheduler implements Reconciler {
         }
       }
     }
-    look(tx, present);
+    check(tx, present);
   }
 
   /** The latest of the due times after {@code upTo}, in order. */
   private List<Instant> dues(JobSchedule schedule, Instant upTo, Instant now) {
     ArrayDeque<Instant> dues = new ArrayDeque<>();
     Instant due = calendar.last(schedule, now);
-    while (due != null && due.isAfter(upTo) && dues.size() < MOST_MISSED) {
+    while (due != null && due.isAfter(upTo) && dues.size() < MAX_MISSED) {
       dues.addFirst(due);
       due = calendar.last(schedule, due.minusNanos(1));
     }
@@ -222,8 +222,8 @@ public final class JobScheduler implements Reconciler {
       return JobWrites.skip(tx, service, due, "another run has not ended");
     }
     JobStatus status = JobWrites.status(tx, service);
-    if (queues && status.waiting().size() >= MOST_MISSED) {
-      return JobWrites.skip(tx, service, due, MOST_MISSED + " earlier runs wait for their turn");
+    if (queues && status.waiting().size() >= MAX_MISSED) {
+      return JobWrites.skip(tx, service, due, MAX_MISSED + " earlier runs wait for their turn");
     }
     List<Instant> waiting = new ArrayList<>(status.waiting());
     waiting.add(due);
@@ -255,7 +255,7 @@ public final class JobScheduler implements Reconciler {
       JobWrites.end(
           tx, service, run, JobRun.State.TIMED_OUT, "not done within its deadline of " + deadline);
     } else {
-      look(tx, service);
+      check(tx, service);
     }
   }
 

@@ -112,7 +112,7 @@ final class JobServices {
   private Slots survey(Transaction tx, Service service, JobRun run) {
     Slots slots = new Slots();
     for (SlotKey slot : wanted(tx, service, run)) {
-      look(tx, service, run, slot, slots);
+      check(tx, service, run, slot, slots);
     }
     return slots;
   }
@@ -146,7 +146,7 @@ final class JobServices {
         .anyMatch(task -> task.iteration() == run.iteration());
   }
 
-  private void look(Transaction tx, Service service, JobRun run, SlotKey slot, Slots slots) {
+  private void check(Transaction tx, Service service, JobRun run, SlotKey slot, Slots slots) {
     Task last = null;
     boolean alive = false;
     List<Task> tasks =

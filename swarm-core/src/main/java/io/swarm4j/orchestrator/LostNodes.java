@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LostNodes {
   /** How long a moved task that does not come to run counts against the limit of a storm. */
-  private static final Duration LONGEST_MOVE = Duration.ofMinutes(1);
+  private static final Duration MAX_MOVE = Duration.ofMinutes(1);
 
   private final Consumer<NodeId> recheck;
   private final Map<TaskId, Instant> moving = new LinkedHashMap<>();
@@ -131,7 +131,7 @@ final class LostNodes {
       Instant due = ClockSteps.adjust(control, node.status().since()).plus(later.after());
       if (tx.now().isBefore(due)) {
         note(tx, task, node, "the task is replaced at " + due);
-        lookAgain(new Due(id, due));
+        recheck(new Due(id, due));
         return false;
       }
     }
@@ -143,7 +143,7 @@ final class LostNodes {
     return true;
   }
 
-  private void lookAgain(Due due) {
+  private void recheck(Due due) {
     if (planned.add(due)) {
       control.after(
           Duration.between(control.now(), due.at()),
@@ -199,7 +199,7 @@ final class LostNodes {
       TaskId id = successor.id();
       moving.put(id, control.now());
       control.after(
-          LONGEST_MOVE,
+          MAX_MOVE,
           later -> {
             if (moving.remove(id) != null) {
               letOthersMove();

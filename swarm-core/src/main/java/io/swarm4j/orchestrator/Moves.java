@@ -167,7 +167,7 @@ final class Moves {
       Takeover takeover = departure.from(task, UpdateOrder.STOP_FIRST);
       Reason why =
           task.status().reason() instanceof Reason.NodeLost gone && isConnected(tx, task)
-              ? gone // it has ended with an earlier life of its node
+              ? gone // it has ended with a previous incarnation of its node
               : Takeovers.reason(takeover);
       restarts.restart(tx, service, task, why, Takeovers.error(takeover));
       return;
@@ -388,7 +388,7 @@ final class Moves {
 
   private Task begin(Transaction tx, Service present, Task task, Departure departure) {
     Service service = ServiceWrites.forSuccessorOf(tx, present, task);
-    UpdateOrder order = // the stable release of a hold may be fenced though the present one is not
+    UpdateOrder order = // the stable release of a hold may be fenced though the current one is not
         service.spec().isFenced()
             ? UpdateOrder.STOP_FIRST
             : present.spec().effectiveUpdate().order();

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Tells which tasks a service's present spec asks to replace: those whose task or endpoint spec
+ * Tells which tasks a service's current spec asks to replace: those whose task or endpoint spec
  * differs, unless only the placement does, their node satisfies the new one, and it demands nothing
  * new with regard to other tasks. Replicas, labels and policies replace nothing, nor do defaults
  * that are spelled out. Tasks of an earlier spec are also replaced if they have an older version of

@@ -38,7 +38,7 @@ public final class Preemption implements Reconciler {
   private static final Duration PAUSE = Duration.ofSeconds(5);
 
   /** Most searches in one turn: in a large swarm each looks at many tasks. */
-  private static final int MOST_SEARCHES = 8;
+  private static final int MAX_SEARCHES = 8;
 
   private static final String MADE_ROOM = "made room for ";
 
@@ -109,7 +109,7 @@ public final class Preemption implements Reconciler {
       }
     }
     if (!planned && !arrived.isEmpty()) {
-      control.after(Duration.ZERO, this::lookAtArrived);
+      control.after(Duration.ZERO, this::checkArrived);
     }
   }
 
@@ -141,10 +141,10 @@ public final class Preemption implements Reconciler {
     if (nextLook != null) {
       nextLook.cancel();
     }
-    nextLook = waiting.isEmpty() ? null : control.after(delay, this::look);
+    nextLook = waiting.isEmpty() ? null : control.after(delay, this::check);
   }
 
-  private void lookAtArrived(Transaction tx) {
+  private void checkArrived(Transaction tx) {
     search(tx, arrived);
     arrived.clear();
     if (nextLook == null) {
@@ -152,7 +152,7 @@ public final class Preemption implements Reconciler {
     }
   }
 
-  private void look(Transaction tx) {
+  private void check(Transaction tx) {
     waiting.keySet().removeIf(id -> !isStillWaiting(tx.task(id)));
     search(tx, waiting.keySet());
     plan(PAUSE);
@@ -169,7 +169,7 @@ public final class Preemption implements Reconciler {
                         .noneMatch(victim -> isEnding(tx, victim)))
             .map(id -> Objects.requireNonNull(tx.task(id)))
             .sorted(Comparator.comparingInt((Task task) -> -priority(tx, task)))
-            .limit(MOST_SEARCHES)
+            .limit(MAX_SEARCHES)
             .toList();
     for (Task task : next) {
       if (tx.isFull()) {

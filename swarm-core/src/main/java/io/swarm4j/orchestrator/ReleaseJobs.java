@@ -156,7 +156,7 @@ final class ReleaseJobs {
 
   /**
    * A run that counts and has completed what the job runs now; else the last one that counts, if it
-   * has the job's present spec; else null.
+   * has the job's current spec; else null.
    */
   private static @Nullable JobRun decisive(Service job, JobStatus status, int from) {
     for (JobRun run : status.runs()) {

@@ -38,7 +38,7 @@ final class Releases {
   private static final Duration REST_OF_STACK = Duration.ofSeconds(2);
 
   /** No canary is promoted or offered sooner: its code may fail on the first line. */
-  private static final Duration LEAST_HEALTHY = Duration.ofSeconds(1);
+  private static final Duration MIN_HEALTHY = Duration.ofSeconds(1);
 
   private final Control control;
   private final Set<ServiceId> held = new LinkedHashSet<>();
@@ -78,14 +78,14 @@ final class Releases {
     for (Iterator<ServiceId> i = dirty.iterator(); i.hasNext() && !tx.isFull(); ) {
       ServiceId id = i.next();
       i.remove();
-      look(tx, id);
+      check(tx, id);
     }
     if (!dirty.isEmpty()) {
       control.again();
     }
   }
 
-  private void look(Transaction tx, ServiceId id) {
+  private void check(Transaction tx, ServiceId id) {
     Objects.requireNonNullElse(alarms.remove(id), Timer.NONE).cancel();
     Service service = tx.service(id);
     if (service == null || service.isRemoved()) {
@@ -186,7 +186,7 @@ final class Releases {
                 + " ready and ";
     boolean gated = !hold.promoted() && (policy.canaries() > 0 || policy.approval());
     Duration healthy = gated ? policy.promoteAfter() : Duration.ZERO;
-    if (healthy == null && !ready.isEmpty() && !isDue(service, hold.since(), LEAST_HEALTHY)) {
+    if (healthy == null && !ready.isEmpty() && !isDue(service, hold.since(), MIN_HEALTHY)) {
       enter(tx, service, Stage.READY, State.UPDATING, "waits for its canaries to keep running");
       return;
     }
@@ -204,8 +204,8 @@ final class Releases {
               + "\"");
       return;
     }
-    boolean tooShort = !ready.isEmpty() && healthy.compareTo(LEAST_HEALTHY) < 0;
-    if (isDue(service, hold.since(), tooShort ? LEAST_HEALTHY : healthy)
+    boolean tooShort = !ready.isEmpty() && healthy.compareTo(MIN_HEALTHY) < 0;
+    if (isDue(service, hold.since(), tooShort ? MIN_HEALTHY : healthy)
         && ready.stream().allMatch(task -> Canaries.isConfirmed(tx, task))) {
       UpdateStatus status =
           new UpdateStatus(State.UPDATING, status(service).startedAt(), null, "release promoted");

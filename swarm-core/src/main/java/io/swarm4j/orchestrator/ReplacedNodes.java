@@ -1,6 +1,6 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
@@ -13,7 +13,9 @@ final class ReplacedNodes {
   /** Looks at a node that has changed. */
   static void consider(Transaction tx, NodeId id) {
     Node node = tx.node(id);
-    if (node != null && Seats.hasSuccessor(node) && node.status().state() != NodeState.READY) {
+    if (node != null
+        && MemberReplacement.hasSuccessor(node)
+        && node.status().state() != NodeState.READY) {
       tx.delete(id);
     }
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.orchestrator;
 
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.ManagerStatus;
 import io.swarm4j.model.Node.NodeRole;
@@ -66,7 +66,7 @@ public final class RoleChanges implements Reconciler {
   }
 
   private void consider(Transaction tx, Node node) {
-    if (control != null && Seats.hasSuccessor(node)) {
+    if (control != null && MemberReplacement.hasSuccessor(node)) {
       ReplacedNodes.consider(tx, node.id());
       return;
     }

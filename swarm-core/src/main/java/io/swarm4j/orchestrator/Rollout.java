@@ -258,7 +258,7 @@ final class Rollout {
   }
 
   /** There may be room now that there was not before. */
-  void lookAgain() {
+  void recheck() {
     waiting.addAll(withoutPlace);
     withoutPlace.clear();
   }

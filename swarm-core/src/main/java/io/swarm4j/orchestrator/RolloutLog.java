@@ -15,7 +15,7 @@ final class RolloutLog {
   private RolloutLog() {}
 
   /**
-   * The service with a record of the roll-out of its present spec, which begins or continues. One
+   * The service with a record of the roll-out of its current spec, which begins or continues. One
    * that was completed gets another record, for nodes that were paused until then.
    */
   static Service begun(Service service, Instant now, boolean rollback, String why) {
@@ -40,7 +40,7 @@ final class RolloutLog {
     return service.withRollouts(records);
   }
 
-  /** The service with the outcome of the roll-out of its present spec, if there is one. */
+  /** The service with the outcome of the roll-out of its current spec, if there is one. */
   static Service ended(Service service, Instant now, Outcome outcome, String cause) {
     RolloutRecord last = last(service);
     return last == null || !(isOpen(last) || last.toVersion() == service.specVersion())
@@ -63,7 +63,7 @@ final class RolloutLog {
     return last != null && last.outcome() == Outcome.PAUSED;
   }
 
-  /** Whether all tasks had the present spec once, even if there are old ones again. */
+  /** Whether all tasks had the current spec once, even if there are old ones again. */
   static boolean wasCompleted(Service service) {
     return service.rollouts().stream()
         .anyMatch(

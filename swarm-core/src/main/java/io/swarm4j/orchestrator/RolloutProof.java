@@ -19,7 +19,7 @@ final class RolloutProof {
         || hasAnyRun(state, service);
   }
 
-  /** Whether a task of the present spec has run, and is not one of an earlier release. */
+  /** Whether a task of the current spec has run, and is not one of an earlier release. */
   static boolean hasAnyRun(State state, Service service) {
     return state.tasksOf(service.id()).stream()
         .filter(task -> hasRun(task) && !isPast(state, service, task))
@@ -36,7 +36,7 @@ final class RolloutProof {
                 .anyMatch(other -> other.generation() > task.generation()));
   }
 
-  /** Whether a task of the present spec is to run, or has failed to. */
+  /** Whether a task of the current spec is to run, or has failed to. */
   static boolean hasAnyTried(State state, Service service) {
     return state.tasksOf(service.id()).stream()
         .filter(task -> task.isDesiredAlive() || RestartHistory.endedByItself(task))

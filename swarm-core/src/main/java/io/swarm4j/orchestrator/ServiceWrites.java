@@ -103,7 +103,7 @@ public final class ServiceWrites {
         : Holds.begun(tx, revised.withPreviousVersion(stable), stable, service.meta().version());
   }
 
-  /** Whether the present release is replacing tasks, and has shown that it can run. */
+  /** Whether the current release is replacing tasks, and has shown that it can run. */
   private static boolean isSucceeding(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
     return service.hold() == null
@@ -116,7 +116,7 @@ public final class ServiceWrites {
    * Has tasks replaced for a new version of a secret or config. That is no release: no job runs for
    * it, and it is not held. A release that is held stays so, and gets new canaries.
    *
-   * @param spec the present spec, with references to that version where they are pinned
+   * @param spec the current spec, with references to that version where they are pinned
    */
   public static Service renew(Transaction tx, Service service, ServiceSpec spec) {
     ServiceSpec renewed = spec.equals(service.spec()) ? forced(spec) : spec;
@@ -192,7 +192,7 @@ public final class ServiceWrites {
             && (status.state() == State.UPDATING || status.state() == State.ROLLBACK_STARTED));
   }
 
-  /** The policy under which the present spec is rolled out, or was. */
+  /** The policy under which the current spec is rolled out, or was. */
   public static UpdatePolicy rolloutPolicy(Service service) {
     UpdateStatus status = service.updateStatus();
     boolean rollback =
@@ -225,7 +225,7 @@ public final class ServiceWrites {
   /**
    * A service with the release that the next task in the place of {@code old} is to run: while a
    * roll-out is paused, one that had to move keeps its own, since that is no step of the roll-out.
-   * How it moves is up to the present policies.
+   * How it moves is up to the current policies.
    */
   static Service forSuccessorOf(Transaction tx, Service service, Task old) {
     if (service.hold() != null) {
@@ -303,7 +303,7 @@ public final class ServiceWrites {
         || (TaskEnds.isOwnFailure(task) && task.status().container() == null);
   }
 
-  /** Goes back because the present spec's roll-out failed; there is no way back from that. */
+  /** Goes back because the current spec's roll-out failed; there is no way back from that. */
   static Service rollbackFailed(Transaction tx, Service service, String why) {
     Service failed = RolloutLog.ended(service, tx.now(), Outcome.FAILED, why);
     return tx.put(
@@ -359,7 +359,7 @@ public final class ServiceWrites {
         : revised.withPreviousVersion(service.previousVersion());
   }
 
-  /** Whether the present release came to its end, so that one may go back to it. */
+  /** Whether the current release came to its end, so that one may go back to it. */
   private static boolean hasWorked(Transaction tx, Service service) {
     UpdateStatus status = service.updateStatus();
     if (service.previousSpec() == null) {
@@ -416,7 +416,7 @@ public final class ServiceWrites {
   }
 
   /**
-   * The specs whose networks, secrets and configs a service needs: that of its present release, and
+   * The specs whose networks, secrets and configs a service needs: that of its current release, and
    * that of the one that this may go back to.
    */
   public static List<ServiceSpec> neededSpecs(Service service) {

@@ -16,7 +16,7 @@ final class StandIns {
 
   /**
    * Whether another task of the slot, in reach, does or will do the work of {@code task}: one that
-   * the present spec does not replace, or one of a spec that is no older.
+   * the current spec does not replace, or one of a spec that is no older.
    */
   static boolean hasOne(State state, Service service, Task task) {
     return state.tasksIn(service.id(), task.slot()).stream()

@@ -120,7 +120,7 @@ public final class Updater implements Reconciler {
     }
     for (Rollout rollout : List.copyOf(rollouts.values())) {
       if (room || (arrivals && rollout.seeksNeighbors())) {
-        rollout.lookAgain();
+        rollout.recheck();
       }
       if (rollout.mayStartAnother()) {
         rollout.step(tx);

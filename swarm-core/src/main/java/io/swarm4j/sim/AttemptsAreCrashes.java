@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A slot is given up after as many crashes under the present spec as its restart policy says, and
+ * A slot is given up after as many crashes under the current spec as its restart policy says, and
  * after nothing else: no drain, lost node, update or move.
  */
 final class AttemptsAreCrashes implements Invariant {
@@ -58,7 +58,7 @@ final class AttemptsAreCrashes implements Invariant {
         counts.keySet().removeIf(slot -> slot.service().equals(service.id()));
       }
     }
-    touched.forEach(slot -> look(commit.after(), slot, breach));
+    touched.forEach(slot -> poll(commit.after(), slot, breach));
   }
 
   private Count count(Slot slot, long version) {
@@ -77,7 +77,7 @@ final class AttemptsAreCrashes implements Invariant {
         && !TaskEnds.isWithItsNode(task);
   }
 
-  private void look(State state, Slot slot, Consumer<String> breach) {
+  private void poll(State state, Slot slot, Consumer<String> breach) {
     Service service = state.service(slot.service());
     List<Task> tasks = state.tasksIn(slot.service(), slot.key());
     if (service == null

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  * for as long as managers are at work.
  */
 final class EveryTaskHasAReason implements Invariant {
-  private static final Duration LONGEST_ON_ITS_WAY = Duration.ofSeconds(30);
+  private static final Duration MAX_TRANSIT_TIME = Duration.ofSeconds(30);
 
   private final Map<TaskId, Instant> onTheirWay = new LinkedHashMap<>();
 
@@ -55,7 +55,7 @@ final class EveryTaskHasAReason implements Invariant {
     Iterator<Map.Entry<TaskId, Instant>> all = onTheirWay.entrySet().iterator();
     while (all.hasNext()) {
       Map.Entry<TaskId, Instant> oldest = all.next();
-      if (!oldest.getValue().plus(LONGEST_ON_ITS_WAY).isBefore(commit.at())) {
+      if (!oldest.getValue().plus(MAX_TRANSIT_TIME).isBefore(commit.at())) {
         return;
       }
       all.remove();

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * has happened. Not thread-safe.
  */
 public final class FaultScript {
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final SimulatedCluster cluster;
   private final List<Timer> timers = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class FaultScript {
     if (condition.test(cluster.view())) {
       later(Duration.ZERO, () -> fault.begin(cluster));
     } else {
-      later(LOOK, () -> after(condition, fault));
+      later(POLL_INTERVAL, () -> after(condition, fault));
     }
     return this;
   }

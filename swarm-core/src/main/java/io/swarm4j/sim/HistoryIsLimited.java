@@ -93,7 +93,7 @@ final class HistoryIsLimited implements Invariant {
     return limit >= 0 && runs.values().stream().anyMatch(run -> run.exceeds(limit));
   }
 
-  /** Crashes under the present spec count against the restart policy, and are kept for that. */
+  /** Crashes under the current spec count against the restart policy, and are kept for that. */
   private static boolean isAttempt(Service service, Task task) {
     return task.specVersion() == service.forSlot(task.slot()).specVersion()
         && task.state() != TaskState.SHUTDOWN

@@ -50,7 +50,7 @@ public class InjectedFault {
   }
 
   /**
-   * A machine is shut down in good order: its node ends its tasks, and tells the leader. It starts
+   * A machine is shut down gracefully: its node ends its tasks, and tells the leader. It starts
    * again at the end.
    */
   public static InjectedFault shutdown(String machine) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Hands requests to whichever manager leads, and waits for an election where none does. */
 final class LeaderRequests {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration PAUSE = Duration.ofMillis(250);
 
   private final SimulatedCluster cluster;
@@ -70,7 +70,7 @@ final class LeaderRequests {
 
   <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    submit(request, result, cluster.time().elapsed().plus(PATIENCE));
+    submit(request, result, cluster.time().elapsed().plus(TIMEOUT));
     return result;
   }
 

@@ -186,7 +186,7 @@ final class MachinePower {
     off(machine, false);
   }
 
-  /** Has the agent end its tasks in good order and say so; then {@code afterwards} runs. */
+  /** Has the agent end its tasks gracefully and say so; then {@code afterwards} runs. */
   void shutDown(SimulatedMachine machine, Runnable afterwards) {
     Agent agent = machine.agent;
     if (agent == null || machine.closing) {

@@ -37,7 +37,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
         ended.putIfAbsent(after.serviceId(), after);
       }
     }
-    ended.forEach((service, task) -> look(commit.after(), service, task, breach));
+    ended.forEach((service, task) -> poll(commit.after(), service, task, breach));
   }
 
   /** Canaries come and go with their release, and take the place of a limited number of tasks. */
@@ -46,7 +46,7 @@ final class ScalingDownSparesTheHealthy implements Invariant {
     return before != null && !before.canarySlots().isEmpty();
   }
 
-  private static void look(State state, ServiceId id, Task ended, Consumer<String> breach) {
+  private static void poll(State state, ServiceId id, Task ended, Consumer<String> breach) {
     Service service = state.service(id);
     if (service == null
         || service.isRemoved()

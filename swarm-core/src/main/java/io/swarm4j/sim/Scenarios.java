@@ -32,7 +32,7 @@ public final class Scenarios {
   private static final List<String> MACHINES =
       List.of("m1", "m2", "m3", "w1", "w2", "w3", "w4", "w5");
   private static final List<String> WORKERS = MACHINES.subList(3, 8);
-  private static final int MOST_REPLICAS = 10;
+  private static final int MAX_REPLICAS = 10;
 
   private Scenarios() {}
 
@@ -439,7 +439,7 @@ public final class Scenarios {
         plan.at(at, "create " + spec.name(), c -> Users.create(c, spec));
       }
       case 3 -> {
-        int replicas = chance.nextInt(MOST_REPLICAS);
+        int replicas = chance.nextInt(MAX_REPLICAS);
         plan.at(at, "scale " + some, c -> Users.update(c, some, scaled(replicas)));
       }
       case 4, 5 ->
@@ -481,7 +481,7 @@ public final class Scenarios {
             .withMode(
                 global
                     ? new ServiceMode.Global()
-                    : new ServiceMode.Replicated(chance.nextInt(MOST_REPLICAS)));
+                    : new ServiceMode.Replicated(chance.nextInt(MAX_REPLICAS)));
     RestartPolicy restart =
         RestartPolicy.builder()
             .delay(seconds(chance.nextInt(6)))

@@ -53,7 +53,7 @@ final class Settled {
     }
     Instant now = cluster.time().now();
     view.services()
-        .forEach(service -> new SettledService(view, service, now, problems::add).look());
+        .forEach(service -> new SettledService(view, service, now, problems::add).poll());
     ofRuntimes(cluster, view, problems);
     return problems;
   }

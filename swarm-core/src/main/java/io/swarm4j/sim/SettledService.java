@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  * <p>While its roll-out is paused, its user is to decide: old tasks stay, and a slot that the
  * roll-out had begun with keeps its old task beside a new one that does not run.
  *
- * @param now the present time
+ * @param now the current time
  * @param problem hears, in words, what is still on its way
  */
 record SettledService(State state, Service service, Instant now, Consumer<String> problem) {
   /** Time that a run of a scheduled job has, which may always have one in progress. */
   private static final Duration TIME_OF_RUN = Duration.ofMinutes(10);
 
-  void look() {
+  void poll() {
     if (service.isRemoved()) {
       report("is still being removed");
       return;
@@ -56,11 +56,11 @@ record SettledService(State state, Service service, Instant now, Consumer<String
       }
     }
     if (service.spec().mode().isJob()) {
-      lookAtJob();
+      checkJob();
     } else {
-      lookAtRollout();
-      state.slotsOf(service.id()).forEach(this::lookAtSlot);
-      lookAtNumber();
+      checkRollout();
+      state.slotsOf(service.id()).forEach(this::checkSlot);
+      checkNumber();
     }
   }
 
@@ -76,7 +76,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     problem.accept("service " + service.name() + " " + what);
   }
 
-  private void lookAtJob() {
+  private void checkJob() {
     JobStatus status = service.job();
     if (status == null) {
       report("has not begun");
@@ -98,7 +98,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
   }
 
-  private void lookAtRollout() {
+  private void checkRollout() {
     UpdateStatus status = service.updateStatus();
     if (status != null
         && (status.state() == UpdateStatus.State.UPDATING
@@ -148,7 +148,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     return ServiceWrites.isPaused(service);
   }
 
-  private void lookAtSlot(SlotKey slot) {
+  private void checkSlot(SlotKey slot) {
     List<Task> alive =
         state.tasksIn(service.id(), slot).stream().filter(Task::isDesiredAlive).toList();
     boolean replaced = alive.stream().anyMatch(task -> isUpToDate(task) && isRunning(task));
@@ -163,7 +163,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
         }
       } else if (isUpToDate(task)) {
         if (service.hold() == null || service.isCanary(task)) { // the others wait for its end
-          lookAtPayloads(task);
+          checkPayloads(task);
         }
       } else if (!isPaused()
           && vacancies().existAfter(task)
@@ -195,7 +195,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
   }
 
   /** A task has the latest versions of its time, and those that it asks for while it runs. */
-  private void lookAtPayloads(Task task) {
+  private void checkPayloads(Task task) {
     ContainerStatus container = task.status().container();
     for (PayloadReference reference : state.specOf(task).task().container().payloads()) {
       VersionedPayload latest = VersionedNames.payload(state.in(service.scope()), reference);
@@ -208,7 +208,7 @@ record SettledService(State state, Service service, Instant now, Consumer<String
     }
   }
 
-  private void lookAtNumber() {
+  private void checkNumber() {
     Set<SlotKey> filled = new HashSet<>();
     for (SlotKey slot : state.slotsOf(service.id())) {
       if (isFilled(slot)) {

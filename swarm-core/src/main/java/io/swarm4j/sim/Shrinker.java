@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Shrinker {
   /** Trials after which the best so far will do. */
-  private static final int MOST_TRIALS = 300;
+  private static final int MAX_TRIALS = 300;
 
   private final Predicate<BitSet> fails;
   private int trials;
@@ -35,7 +35,7 @@ final class Shrinker {
   private BitSet reduce(BitSet failing) {
     BitSet best = failing;
     int pieces = 2;
-    while (best.cardinality() > 1 && trials < MOST_TRIALS) {
+    while (best.cardinality() > 1 && trials < MAX_TRIALS) {
       BitSet smaller = withoutOnePiece(best, pieces);
       if (smaller != null) {
         best = smaller;
@@ -51,7 +51,7 @@ final class Shrinker {
 
   private @Nullable BitSet withoutOnePiece(BitSet whole, int pieces) {
     int[] members = whole.stream().toArray();
-    for (int piece = 0; piece < pieces && trials < MOST_TRIALS; piece++) {
+    for (int piece = 0; piece < pieces && trials < MAX_TRIALS; piece++) {
       BitSet rest = (BitSet) whole.clone();
       for (int i = piece * members.length / pieces;
           i < (piece + 1) * members.length / pieces;

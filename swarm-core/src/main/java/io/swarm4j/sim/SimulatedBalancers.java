@@ -116,7 +116,7 @@ final class SimulatedBalancers {
           if (inTouch && !balancer.inTouch) {
             balancer.expiry.cancel();
             balancer.expired = false;
-            balancer.seen = View.EMPTY; // serves again once it has heard the present state
+            balancer.seen = View.EMPTY; // serves again once it has heard the current state
           } else if (!inTouch && balancer.inTouch) {
             balancer.expiry = loop.schedule(LEASE, () -> expire(balancer));
           }

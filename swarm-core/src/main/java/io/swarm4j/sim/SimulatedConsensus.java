@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * the log, for every replica to refuse alike.
  */
 final class SimulatedConsensus {
-  private static final Duration LEAST_PATIENCE = Duration.ofMillis(1_000);
-  private static final Duration MOST_PATIENCE = Duration.ofMillis(2_000);
-  private static final Duration MOST_DELAY_OF_STALE = Duration.ofMillis(500);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(1_000);
+  private static final Duration MAX_TIMEOUT = Duration.ofMillis(2_000);
+  private static final Duration MAX_DELAY_OF_STALE = Duration.ofMillis(500);
   private static final double STALE_ENTRIES = 0.5;
 
   private final VirtualTime time;
@@ -150,7 +150,7 @@ final class SimulatedConsensus {
     }
   }
 
-  /** A manager ended in good order; its successor takes over at once. */
+  /** A manager ended gracefully; its successor takes over at once. */
   void left(Voter voter, View state) {
     voter.kept = state;
     voter.log = null;
@@ -293,7 +293,7 @@ final class SimulatedConsensus {
 
   private Duration diskTimeout() {
     FailoverTiming timing = FailoverTiming.of(settings.get());
-    return DiskTimeout.of(timing == null ? LEAST_PATIENCE : timing.electionTimeout());
+    return DiskTimeout.of(timing == null ? MIN_TIMEOUT : timing.electionTimeout());
   }
 
   private void commitDue() {
@@ -316,7 +316,7 @@ final class SimulatedConsensus {
   }
 
   private void appendLater(LogEntry entry) {
-    loop.schedule(chance.between(Duration.ZERO, MOST_DELAY_OF_STALE), () -> append(entry));
+    loop.schedule(chance.between(Duration.ZERO, MAX_DELAY_OF_STALE), () -> append(entry));
   }
 
   /** Sends a replica what it lacks. */
@@ -379,7 +379,7 @@ final class SimulatedConsensus {
   private Duration patience() {
     FailoverTiming timing = FailoverTiming.of(settings.get());
     return timing == null
-        ? chance.between(LEAST_PATIENCE, MOST_PATIENCE)
+        ? chance.between(MIN_TIMEOUT, MAX_TIMEOUT)
         : chance.between(timing.electionTimeout(), timing.electionTimeout().multipliedBy(4));
   }
 

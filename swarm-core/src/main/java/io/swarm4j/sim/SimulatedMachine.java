@@ -39,7 +39,7 @@ final class SimulatedMachine {
   /** The newest connection of its agent. */
   Managers.@Nullable Link link;
 
-  /** Whether a leader has opened a session with the present life of its agent. */
+  /** Whether a leader has opened a session with the current life of its agent. */
   boolean registered;
 
   /** Whether its agent is ending its tasks, after which the power goes off. */

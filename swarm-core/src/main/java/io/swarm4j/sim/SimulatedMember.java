@@ -2,7 +2,7 @@ package io.swarm4j.sim;
 
 import io.swarm4j.formation.internal.Formation;
 import io.swarm4j.formation.internal.MemberList;
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The process and the disk of one configured member, on which the real {@link Formation} runs. */
 final class SimulatedMember implements Formation.Member {
   private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
-  private static final Duration LONGEST_STEP = Duration.ofMillis(400);
+  private static final Duration MAX_STEP = Duration.ofMillis(400);
 
   final SimulatedMachine machine;
   private final SimulatedCluster cluster;
@@ -171,7 +171,8 @@ final class SimulatedMember implements Formation.Member {
   public boolean seesAllMembers() {
     FormingSwarm swarm = Objects.requireNonNull(disk.swarm());
     if (all.hasEngine(swarm)) {
-      return machine.manager != null && Seats.areTaken(machine.manager.store().view(), list());
+      return machine.manager != null
+          && MemberReplacement.areTaken(machine.manager.store().view(), list());
     }
     return activity() != Activity.LEADERLESS && swarm.size() >= list().size();
   }
@@ -192,7 +193,7 @@ final class SimulatedMember implements Formation.Member {
         name().equals(cluster.leaderName())
             && asker.identity() != null
             && all.hasEngine(asker.swarm())
-            && Seats.isReplaced(cluster.view(), asker.identity());
+            && MemberReplacement.isReplaced(cluster.view(), asker.identity());
     return replaced ? standing().replacingAsker() : standing();
   }
 
@@ -244,7 +245,7 @@ final class SimulatedMember implements Formation.Member {
     CompletableFuture<T> done = new CompletableFuture<>();
     Objects.requireNonNull(loop)
         .schedule(
-            cluster.chance().between(Duration.ZERO, LONGEST_STEP),
+            cluster.chance().between(Duration.ZERO, MAX_STEP),
             () -> {
               try {
                 done.complete(work.get());

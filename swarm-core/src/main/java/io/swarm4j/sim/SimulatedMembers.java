@@ -3,7 +3,7 @@ package io.swarm4j.sim;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.assembly.internal.SimulatedApplication;
 import io.swarm4j.formation.internal.MemberList;
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.model.Node;
@@ -41,14 +41,14 @@ final class SimulatedMembers {
   private final Map<String, SimulatedMember> members = new LinkedHashMap<>();
   private final Map<String, Disk> lostDisks = new HashMap<>();
   private final List<SimulatedMember> copies = new ArrayList<>();
-  private final WorkerWatch workers;
+  private final DeclaredWorkerInvariants workers;
   private @Nullable FormingSwarm formed;
   private int founded;
 
   SimulatedMembers(SimulatedCluster cluster, SimulatedConsensus consensus) {
     this.cluster = cluster;
     this.consensus = consensus;
-    this.workers = new WorkerWatch(cluster);
+    this.workers = new DeclaredWorkerInvariants(cluster);
     for (String name : cluster.options().managerNames()) {
       members.put(name, new SimulatedMember(cluster, this, cluster.machine(name)));
       cluster.power().off(cluster.machine(name), false);
@@ -74,7 +74,7 @@ final class SimulatedMembers {
         : member.list().entries();
   }
 
-  WorkerWatch workers() {
+  DeclaredWorkerInvariants workers() {
     return workers;
   }
 
@@ -133,7 +133,7 @@ final class SimulatedMembers {
     }
   }
 
-  /** Closes a member in good order, and starts it with another release. */
+  /** Closes a member gracefully, and starts it with another release. */
   void upgrade(String name, int release) {
     SimulatedMember member = named(name);
     member.release = release;
@@ -316,7 +316,7 @@ final class SimulatedMembers {
         .submit(
             tx ->
                 Optional.ofNullable(
-                    Seats.claim(
+                    MemberReplacement.claim(
                         tx,
                         leader.list(),
                         machine.address,

@@ -18,7 +18,7 @@ import java.util.Set;
  * down or out of reach does so when it is back.
  */
 final class SimulatedRoles {
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final SimulatedCluster cluster;
   private final SimulatedConsensus consensus;
@@ -56,7 +56,7 @@ final class SimulatedRoles {
   /** Has a machine look which role it has, until it is in that role. */
   void follow(SimulatedMachine machine) {
     if (!isInRole(machine) && pending.add(machine.name)) {
-      look(machine.name);
+      check(machine.name);
     }
   }
 
@@ -70,7 +70,7 @@ final class SimulatedRoles {
     return node == null ? machine.role == NodeRole.MANAGER : node.role() == NodeRole.MANAGER;
   }
 
-  private void look(String name) {
+  private void check(String name) {
     loop.schedule(
         cluster.network().latency(name, ""),
         () -> {
@@ -78,7 +78,7 @@ final class SimulatedRoles {
             pending.remove(name);
           } else {
             change(cluster.machine(name));
-            loop.schedule(LOOK, () -> look(name));
+            loop.schedule(POLL_INTERVAL, () -> check(name));
           }
         });
   }

@@ -101,7 +101,7 @@ public final class SimulatedRuntime implements Runtime {
 
   /**
    * What runs or has ended by itself is taken over. All else is removed, so that a start that the
-   * earlier life has asked for comes to nothing.
+   * previous incarnation has asked for comes to nothing.
    */
   @Override
   public CompletionStage<List<Container>> recover() {

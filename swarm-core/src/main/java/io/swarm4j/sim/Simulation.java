@@ -23,10 +23,10 @@ public final class Simulation {
   static final Duration TIME_TO_SETTLE = Duration.ofMinutes(30);
 
   private static final Duration QUIET = Duration.ofMinutes(2);
-  private static final Duration LOOK = Duration.ofSeconds(5);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
   /** What happens at one moment in a swarm of eight nodes is far less. */
-  private static final int MOST_STEPS_PER_INSTANT = 200_000;
+  private static final int MAX_STEPS_PER_INSTANT = 200_000;
 
   private final SimulatedParts parts;
   private final Scenario scenario;
@@ -91,7 +91,7 @@ public final class Simulation {
             .keptTrace(keptTrace)
             .build();
     SimulatedCluster cluster = SimulatedCluster.create(options);
-    cluster.time().limitActivity(MOST_STEPS_PER_INSTANT);
+    cluster.time().limitActivity(MAX_STEPS_PER_INSTANT);
     InvariantViolation violation = null;
     try {
       cluster.open();
@@ -169,7 +169,7 @@ public final class Simulation {
     List<String> problems = look.apply(cluster);
     while (!problems.isEmpty() && cluster.time().elapsed().compareTo(deadline) < 0) {
       activateNodes(cluster);
-      cluster.pass(LOOK);
+      cluster.pass(POLL_INTERVAL);
       problems = look.apply(cluster);
     }
     if (!problems.isEmpty()) {

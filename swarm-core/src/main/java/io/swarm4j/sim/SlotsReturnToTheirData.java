@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotsReturnToTheirData implements Invariant {
   /** Slots of jobs from this number on have no claims of their own. */
-  private static final int MOST_SLOTS = 1_000;
+  private static final int MAX_SLOTS = 1_000;
 
   /** Where a slot last ran alone, and all nodes to which it has been sent since. */
   private final Map<Data, Set<NodeId>> places = new HashMap<>();
@@ -119,7 +119,7 @@ final class SlotsReturnToTheirData implements Invariant {
 
   /** Only volumes whose name is the same for all tasks of a slot. */
   private static List<Data> dataOf(State state, Task task) {
-    if (!(task.slot() instanceof SlotKey.Numbered slot) || slot.number() >= MOST_SLOTS) {
+    if (!(task.slot() instanceof SlotKey.Numbered slot) || slot.number() >= MAX_SLOTS) {
       return List.of();
     }
     return state.specOf(task).task().container().mounts().stream()

@@ -36,7 +36,7 @@ final class Supervision {
   private final FencingInvariants fencing = new FencingInvariants(this::breach);
 
   private final WireRules wire;
-  private Claims claims;
+  private ConvergenceInvariants claims;
   private @Nullable InvariantViolation violation;
   private long newest;
 
@@ -44,7 +44,7 @@ final class Supervision {
     this.cluster = cluster;
     this.enabled = options.supervised();
     this.wire = new WireRules(cluster, this::breach);
-    this.claims = new Claims(cluster, this::breach);
+    this.claims = new ConvergenceInvariants(cluster, this::breach);
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(options.parts().invariants());
   }
@@ -53,7 +53,7 @@ final class Supervision {
   void restored(View state) {
     newest = state.revision();
     started.clear();
-    claims = new Claims(cluster, this::breach);
+    claims = new ConvergenceInvariants(cluster, this::breach);
     invariants.clear();
     invariants.addAll(Invariants.ofCore());
     invariants.addAll(cluster.options().parts().invariants());

@@ -25,7 +25,7 @@ final class TransactionsStory extends Story {
   private static final List<String> ACCOUNTS = List.of("a", "b", "c");
   private static final List<String> APPS = List.of("shop", "blog", "wiki");
   private static final int BURSTS = 12;
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final Duration TO_RECOVER = Duration.ofMinutes(3);
   private static final String INVARIANT = "transactions take effect whole, in order and once";
 
@@ -100,7 +100,7 @@ final class TransactionsStory extends Story {
   private Run on(SimulatedCluster cluster) {
     if (run == null || run.cluster != cluster) {
       run = new Run(cluster);
-      run.look();
+      run.poll();
     }
     return run;
   }
@@ -119,7 +119,7 @@ final class TransactionsStory extends Story {
     }
 
     /** Starts and ends programs with their managers. */
-    void look() {
+    void poll() {
       if (finished || factory == null) {
         return;
       }
@@ -143,7 +143,7 @@ final class TransactionsStory extends Story {
             program.close();
           });
       check(Set.of(), false);
-      cluster.users().schedule(LOOK, this::look);
+      cluster.users().schedule(POLL_INTERVAL, this::poll);
     }
 
     void send(

@@ -129,7 +129,7 @@ public final class Users {
         });
   }
 
-  /** Puts the spec before the present one in force again, if there is one. */
+  /** Puts the spec before the current one in force again, if there is one. */
   public static void rollback(SimulatedCluster cluster, String name) {
     request(
         cluster,

@@ -24,7 +24,7 @@ final class VolumesStory extends Story {
   private static final List<String> SERVICES = List.of("db", "queue", "backup");
   private static final List<String> VOLUMES = List.of("data", "data", "part-{{.Task.Slot}}");
   private static final int STEPS = 30;
-  private static final Duration LONGEST_FAULT = Duration.ofMinutes(2);
+  private static final Duration MAX_FAULT = Duration.ofMinutes(2);
   private static final Duration TO_RECOVER = Duration.ofMinutes(1);
 
   VolumesStory(Plan plan, Chance chance) {
@@ -37,7 +37,7 @@ final class VolumesStory extends Story {
       at = at.plus(chance.between(Duration.ZERO, Duration.ofSeconds(15)));
       step(i);
     }
-    at = at.plus(LONGEST_FAULT).plus(TO_RECOVER);
+    at = at.plus(MAX_FAULT).plus(TO_RECOVER);
     Scenarios.availability(plan, at, any(NODES), Availability.PAUSE);
     SERVICES.forEach(name -> plan.at(at, InjectedFault.crash(name, 1)));
     at = at.plusSeconds(20);
@@ -103,7 +103,7 @@ final class VolumesStory extends Story {
         Scenarios.availability(
             plan, at, node, any(List.of(Availability.PAUSE, Availability.DRAIN)));
         Scenarios.availability(
-            plan, at.plus(chance.between(Duration.ZERO, LONGEST_FAULT)), node, Availability.ACTIVE);
+            plan, at.plus(chance.between(Duration.ZERO, MAX_FAULT)), node, Availability.ACTIVE);
       }
       default -> {
         InjectedFault fault =

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 final class WorkloadStory extends Story {
   private static final List<String> SECRETS = List.of("token", "key", "password");
   private static final String CONFIG = "settings";
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
   private static final int STEPS = 50;
 
   private final UnaryOperator<ServiceSpec> shape;
@@ -57,7 +57,7 @@ final class WorkloadStory extends Story {
     plan.at(at, "create config " + CONFIG, c -> Users.config(c, CONFIG, "1"));
     for (int i = 0; i < STEPS; i++) {
       step(i);
-      at = at.plus(chance.between(Duration.ZERO, LONGEST_PAUSE));
+      at = at.plus(chance.between(Duration.ZERO, MAX_PAUSE));
     }
   }
 

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /** On whose behalf this thread asks something of the swarm. */
 @Internal
 public final class Actor {
-  private static final int LONGEST = 128;
+  private static final int MAX_LENGTH = 128;
   private static final ThreadLocal<String> CURRENT = ThreadLocal.withInitial(() -> "");
 
   private Actor() {}
@@ -27,10 +27,10 @@ public final class Actor {
   public static <T> T as(String name, Supplier<T> work) {
     Check.of("actor")
         .that(
-            name.length() <= LONGEST && name.chars().noneMatch(Character::isISOControl),
+            name.length() <= MAX_LENGTH && name.chars().noneMatch(Character::isISOControl),
             "name",
             name,
-            "at most " + LONGEST + " characters without line breaks")
+            "at most " + MAX_LENGTH + " characters without line breaks")
         .orThrow();
     String before = CURRENT.get();
     CURRENT.set(name);

@@ -64,7 +64,7 @@ public interface Log extends AutoCloseable {
     /**
      * The log has come into a term: an entry of an earlier one that still follows is stale, and
      * every replica refuses it. Called at the same place between entries on every replica, with a
-     * snapshot, and when the log is opened, lest some replicas know of a term that others do not.
+     * snapshot, and when the log is opened, so that all replicas know the same term.
      */
     void termBegan(long term);
 

@@ -36,8 +36,8 @@ public final class StoreTransaction extends StateReader implements Transaction {
   /** Bytes of secrets and configs, or of a bounded entry, from which a transaction is full. */
   private static final int FULL_PAYLOAD = 3 << 19; // 1.5 MiB
 
-  /** What a request may carry at most, lest its entry is longer than a log takes. */
-  private static final int MOST_PAYLOAD = 6 << 20;
+  /** What a request may carry at most, so that its entry fits the log. */
+  private static final int MAX_PAYLOAD = 6 << 20;
 
   private final Tables base;
   private final long revision;
@@ -156,10 +156,10 @@ public final class StoreTransaction extends StateReader implements Transaction {
     }
     Check.of("request")
         .that(
-            payloadBytes + bytes <= MOST_PAYLOAD,
+            payloadBytes + bytes <= MAX_PAYLOAD,
             "data",
             (payloadBytes + bytes) + " bytes of secrets and configs",
-            "at most " + MOST_PAYLOAD + " at a time: create some of them first")
+            "at most " + MAX_PAYLOAD + " at a time: create some of them first")
         .orThrow();
     payloadBytes += bytes;
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Orders the lines of many logs by time.
  *
  * <p>A line goes out when no earlier one can come any more: every other log has a later line or has
- * ended. A log that has caught up with the present may stay silent for ever, so it is waited for no
+ * ended. A log that has caught up with the current may stay silent for ever, so it is waited for no
  * longer than {@link #WINDOW} after the line's arrival. Not thread-safe.
  *
  * @param <T> what a log belongs to

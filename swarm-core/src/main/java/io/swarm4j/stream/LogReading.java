@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogReading implements LogSubscription {
   /** How long a log that is not followed may say nothing before it is counted as missing. */
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /** How soon a log that was cut off is opened again, at first and at last. */
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
@@ -187,14 +187,14 @@ final class LogReading implements LogSubscription {
   }
 
   private void open(LogFeed feed) {
-    feed.open(streams, query, part -> loop.execute(() -> hear(feed, part)));
+    feed.open(streams, query, part -> loop.execute(() -> handle(feed, part)));
     watchOver(feed, feed.messages());
   }
 
   /** Lines of others must not wait for ever for a log that says nothing. */
   private void watchOver(LogFeed feed, long seen) {
     loop.schedule(
-        query.follow() ? FIRST_WORD : PATIENCE,
+        query.follow() ? FIRST_WORD : TIMEOUT,
         () -> {
           if (over || !feed.isOpen()) {
             return;
@@ -208,13 +208,13 @@ final class LogReading implements LogSubscription {
             gap(
                 feed,
                 LogGap.Cause.NODE_UNREACHABLE,
-                "no answer within " + PATIENCE.toSeconds() + " s");
+                "no answer within " + TIMEOUT.toSeconds() + " s");
           }
           pump();
         });
   }
 
-  private void hear(LogFeed feed, FromTask part) {
+  private void handle(LogFeed feed, FromTask part) {
     if (over || !feed.isOpen()) {
       return;
     }

@@ -27,7 +27,7 @@ public interface Loop extends Executor, AutoCloseable {
    */
   Timer schedule(Duration delay, Runnable task);
 
-  /** The present time, as stamped on objects. */
+  /** The current time, as stamped on objects. */
   Instant now();
 
   /**

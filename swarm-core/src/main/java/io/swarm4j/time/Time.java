@@ -10,7 +10,7 @@ import java.util.concurrent.ThreadFactory;
  */
 public interface Time {
 
-  /** The present time. */
+  /** The current time. */
   Instant now();
 
   /** Reads the monotonic clock; see {@link Loop#nanoTime}. The default follows {@link #now}. */

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * owns it.
  */
 public final class VirtualTime implements Time {
-  private static final int MOST_STEPS_PER_INSTANT = 50_000_000;
+  private static final int MAX_STEPS_PER_INSTANT = 50_000_000;
 
-  private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
+  private static final Duration MAX_WAIT = Duration.ofDays(36_500);
 
   private final Chance seeds;
   private final Instant start;
@@ -29,7 +29,7 @@ public final class VirtualTime implements Time {
   private final List<Runnable> observers = new ArrayList<>();
   private long now; // nanoseconds since the start
   private long sequence;
-  private int mostSteps = MOST_STEPS_PER_INSTANT;
+  private int mostSteps = MAX_STEPS_PER_INSTANT;
   private @Nullable VirtualLoop running;
 
   /** Starts at 2026-01-01T00:00:00Z. */
@@ -222,7 +222,7 @@ public final class VirtualTime implements Time {
 
     @Override
     public Timer schedule(Duration delay, Runnable task) {
-      long wait = delay.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT.toNanos() : delay.toNanos();
+      long wait = delay.compareTo(MAX_WAIT) > 0 ? MAX_WAIT.toNanos() : delay.toNanos();
       Entry entry = new Entry(this, now + Math.max(0, wait), sequence++, task);
       if (!closed) {
         timers.add(entry);

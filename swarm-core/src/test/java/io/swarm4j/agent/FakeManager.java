@@ -82,7 +82,7 @@ final class FakeManager implements Managers {
     return this;
   }
 
-  /** Another agent takes over from the present one, which is just dropped. */
+  /** Another agent takes over from the current one, which is just dropped. */
   void restartAgent() {
     agent.disconnect();
     reachable = false;

@@ -329,7 +329,7 @@ class NodeReachTest {
     assertThat(nodes).allMatch(node -> swarm.state(node.id) == NodeState.DOWN);
   }
 
-  /** Nodes of an earlier leader, none of which has found the present one. */
+  /** Nodes of an earlier leader, none of which has found the current one. */
   private List<FakeNode> awaited(int count) {
     List<FakeNode> nodes = Stream.generate(swarm::join).limit(count).toList();
     swarm.log.loseLeadership();

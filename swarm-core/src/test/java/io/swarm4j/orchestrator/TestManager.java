@@ -50,7 +50,7 @@ final class TestManager {
     return control.isLeading();
   }
 
-  /** Ends the manager in good order; the next one leads. */
+  /** Ends the manager gracefully; the next one leads. */
   void close(VirtualTime time) {
     loop.execute(control::close);
     time.settle();

@@ -98,7 +98,7 @@ final class TestSwarm {
     return leader;
   }
 
-  /** Ends the leader in good order. */
+  /** Ends the leader gracefully. */
   void closeLeader() {
     TestManager old = leader();
     managers.remove(old);

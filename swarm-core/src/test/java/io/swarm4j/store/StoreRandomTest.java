@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StoreRandomTest {
   private static final int TRANSACTIONS = 400;
-  private static final int MOST_WRITES = 20;
+  private static final int MAX_WRITES = 20;
 
   private Chance chance = Chance.seeded(0);
   private Ids ids = new Ids(chance);
@@ -82,7 +82,7 @@ class StoreRandomTest {
   }
 
   private void write(StoreTransaction tx) {
-    int writes = chance.nextInt(MOST_WRITES);
+    int writes = chance.nextInt(MAX_WRITES);
     for (int i = 0; i < writes; i++) {
       switch (chance.nextInt(12)) {
         case 0 -> newService(tx);

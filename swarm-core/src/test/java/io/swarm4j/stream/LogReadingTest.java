@@ -162,7 +162,7 @@ class LogReadingTest implements NodeStreams, LogReceiver {
     say(talks, new FromTask.End(new Outcome.Done()));
     assertThat(lines).isEmpty();
 
-    time.advance(LogReading.PATIENCE);
+    time.advance(LogReading.TIMEOUT);
 
     assertThat(lines).containsExactly("web.2 here");
     assertThat(gaps).singleElement().matches(gap -> gap.task().equals(silent));

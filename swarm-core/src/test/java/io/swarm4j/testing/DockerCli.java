@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param program the CLI
  * @param host its {@code DOCKER_HOST}
- * @param config a folder for its settings, lest those of the user matter
+ * @param config a folder for its settings, so that those of the user do not matter
  */
 public record DockerCli(Path program, String host, Path config) {
   private static final int SECONDS = 90;

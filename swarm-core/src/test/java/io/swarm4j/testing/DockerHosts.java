@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtensionContext.Store;
  * Where that cannot be, the tests are skipped; they fail where {@code CI=true}.
  */
 public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
-  private static final long PATIENCE_SECONDS = 300;
+  private static final long TIMEOUT_SECONDS = 300;
 
   private final int count;
   private final boolean shared;
@@ -183,7 +183,7 @@ public final class DockerHosts implements BeforeAllCallback, AfterAllCallback {
                 .start();
         String output =
             new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-        boolean ended = process.waitFor(PATIENCE_SECONDS, SECONDS);
+        boolean ended = process.waitFor(TIMEOUT_SECONDS, SECONDS);
         if (!ended || process.exitValue() != 0) {
           throw new IllegalStateException(
               String.join(" ", command) + ": " + output + " " + Files.readString(errors));

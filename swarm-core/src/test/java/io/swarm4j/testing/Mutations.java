@@ -10,7 +10,7 @@ import java.util.Arrays;
 /** Input that is nearly right, the same for the same seed of chance. */
 public final class Mutations {
   /** Most that reading one input may allocate, in bytes; the samples have a few kilobytes. */
-  private static final long MOST_BYTES = 64 << 20;
+  private static final long MAX_BYTES = 64 << 20;
 
   private static final ThreadMXBean THREADS =
       (ThreadMXBean) ManagementFactory.getThreadMXBean(); // of every JDK that the build runs on
@@ -39,7 +39,7 @@ public final class Mutations {
       trial.run();
       slowest = seconds > 0 ? Math.max(slowest, THREADS.getCurrentThreadCpuTime() - time) : 0;
       bytes = THREADS.getCurrentThreadAllocatedBytes() - bytes;
-      assertThat(bytes).as("bytes for input %s", count).isLessThan(MOST_BYTES);
+      assertThat(bytes).as("bytes for input %s", count).isLessThan(MAX_BYTES);
       most = Math.max(most, bytes);
       count++;
     }

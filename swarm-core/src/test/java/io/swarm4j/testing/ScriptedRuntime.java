@@ -71,7 +71,7 @@ public final class ScriptedRuntime implements Runtime {
   /** Why nothing can be run, if that is so. */
   public Optional<String> outage = Optional.empty();
 
-  /** When it is known what an earlier life has left. */
+  /** When it is known what a previous incarnation has left. */
   public CompletableFuture<Void> recovery = CompletableFuture.completedFuture(null);
 
   /** Tasks that were started here, in order. */

@@ -89,8 +89,8 @@ public final class JvmRaftLogs implements ReplicatedLogs {
   }
 
   /**
-   * Whether the managers of an earlier life of the swarm are there, the same and all of them. Some
-   * may have been stopped before they began for the first time, and do so now.
+   * Whether the managers of a previous incarnation of the swarm are there, the same and all of
+   * them. Some may have been stopped before they began for the first time, and do so now.
    */
   private static boolean areThose(
       GroupMigration migration, Map<String, MemberFile> members, List<String> managers) {

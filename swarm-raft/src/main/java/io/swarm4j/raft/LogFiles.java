@@ -157,7 +157,7 @@ record LogFiles(
       return LogSegment.readSegmentFile(
           segment.getPath().toFile(),
           segment.getStartEnd(),
-          SizeInBytes.valueOf(RatisSettings.LONGEST_ENTRY),
+          SizeInBytes.valueOf(RatisSettings.MAX_ENTRY_LENGTH),
           CorruptionPolicy.EXCEPTION,
           null,
           entries);

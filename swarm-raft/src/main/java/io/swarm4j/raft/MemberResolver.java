@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves identities of members to their present addresses, where Ratis dials {@code
+ * Resolves identities of members to their current addresses, where Ratis dials {@code
  * swarm4j:///group/member?from=caller}.
  *
  * <p>gRPC keeps its resolvers per JVM, so this is one for all groups; it holds the address books of

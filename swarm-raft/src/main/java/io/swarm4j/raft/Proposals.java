@@ -28,10 +28,10 @@ final class Proposals {
   static final int FULL_BYTES = 3 << 19; // 1.5 MiB
 
   /** Longest entry, in bytes; what it is wrapped in has room beside it. */
-  static final int LONGEST = RatisSettings.LONGEST_ENTRY - (1 << 16);
+  static final int MAX_LENGTH = RatisSettings.MAX_ENTRY_LENGTH - (1 << 16);
 
   /** Full batches on their way at the same time; another one waits. */
-  private static final int MOST_IN_FLIGHT = 8;
+  private static final int MAX_IN_FLIGHT = 8;
 
   private final Function<Proposal, CompletionStage<Boolean>> sender;
   private final Seal seal;
@@ -91,7 +91,7 @@ final class Proposals {
 
   CompletionStage<@Nullable Void> propose(LogEntry entry) {
     byte[] bytes = Batch.encode(entry);
-    if (bytes.length > LONGEST) {
+    if (bytes.length > MAX_LENGTH) {
       return refuse(entry, bytes.length);
     }
     Waiting waiting = new Waiting(entry, bytes, new CompletableFuture<>());
@@ -117,7 +117,7 @@ final class Proposals {
                 + " it in several steps",
             entry.size(),
             length,
-            LONGEST);
+            MAX_LENGTH);
     end(why, null);
     onFailure.run();
     return CompletableFuture.failedFuture(new UnavailableException(why));
@@ -142,7 +142,7 @@ final class Proposals {
   /** What is to be sent by the caller, and by no other thread meanwhile; null if nothing. */
   private synchronized @Nullable Load take() {
     boolean full = queuedChanges >= FULL_CHANGES || queuedBytes >= FULL_BYTES;
-    boolean free = inFlight == 0 || (full && inFlight < MOST_IN_FLIGHT);
+    boolean free = inFlight == 0 || (full && inFlight < MAX_IN_FLIGHT);
     if (sending || queue.isEmpty() || !free) {
       return null;
     }

@@ -65,7 +65,7 @@ final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
 
   /** How long a transfer of leadership, or a new member's catching up, may take. */
-  private static final long PATIENCE_MILLIS = 10_000;
+  private static final long TIMEOUT_MILLIS = 10_000;
 
   private final RaftOptions options;
   private final RaftGroupId group;
@@ -442,7 +442,7 @@ final class RaftNode implements AutoCloseable {
             group,
             calls.incrementAndGet(),
             member == null ? null : RaftPeerId.valueOf(member),
-            PATIENCE_MILLIS);
+            TIMEOUT_MILLIS);
     return ask(() -> started().transferLeadershipAsync(request)).thenApply(reply -> null);
   }
 
@@ -454,7 +454,7 @@ final class RaftNode implements AutoCloseable {
             RaftPeerId.valueOf(options.id()),
             group,
             calls.incrementAndGet(),
-            PATIENCE_MILLIS);
+            TIMEOUT_MILLIS);
     ask(() -> started().snapshotManagementAsync(request))
         .whenComplete(
             (reply, failure) -> {
@@ -540,14 +540,15 @@ final class RaftNode implements AutoCloseable {
       if (division == null || lost.get() != null || MemberFile.isMissing(options.directory())) {
         return;
       }
-      // Only now, lest the others wait for a leader that writes. Within one JVM, entries are
+      // Only now, so that the others do not wait for a leader that writes. Within one JVM, entries
+      // are
       // repeated by code that is compiled already.
       if (options.transport() instanceof RaftTransport.Tcp) {
         stateMachine.prepareNextStart();
       }
       CleanStop.write(GroupFolders.of(options.directory(), options.group()));
     } catch (IOException | RuntimeException failed) {
-      LOG.warn("manager {} did not end in good order", options.id(), failed);
+      LOG.warn("manager {} did not end gracefully", options.id(), failed);
     }
   }
 }

@@ -60,7 +60,7 @@ final class RaftSnapshots implements AutoCloseable {
   /** Part of those bytes from which one is taken at the end: to repeat them would take longer. */
   private static final int AT_THE_END = 8;
 
-  /** Largest snapshot after which one is taken at the end, lest that takes seconds. */
+  /** Largest snapshot after which one is taken at the end, so that this does not take seconds. */
   private static final long LARGEST_AT_THE_END = 32 << 20;
 
   /** Each term has a file of its own, which delays a start as much as these bytes of entries. */
@@ -98,7 +98,7 @@ final class RaftSnapshots implements AutoCloseable {
    * Makes them.
    *
    * @param after bytes of entries from which a snapshot is due
-   * @param clock the present time
+   * @param clock the current time
    * @param onTaken told on a thread of this class when a snapshot makes entries needless
    */
   RaftSnapshots(

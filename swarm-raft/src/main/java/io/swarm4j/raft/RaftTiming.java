@@ -16,14 +16,14 @@ import java.time.Duration;
  */
 public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
 
-  private static final Duration SHORTEST = Duration.ofMillis(10);
+  private static final Duration MIN_DURATION = Duration.ofMillis(10);
 
   /** For managers on machines of their own: an election timeout of 1 s, as in etcd. */
   public static final RaftTiming LAN =
       new RaftTiming(Duration.ofSeconds(1), Duration.ofMillis(150));
 
   /** For a manager that has no others yet, and therefore none to wait for. */
-  public static final RaftTiming ALONE = new RaftTiming(LAN.electionAfter, SHORTEST);
+  public static final RaftTiming ALONE = new RaftTiming(LAN.electionAfter, MIN_DURATION);
 
   /** For managers in one JVM, which start together and so can hold their first election sooner. */
   public static final RaftTiming IN_PROCESS =
@@ -32,15 +32,15 @@ public record RaftTiming(Duration electionAfter, Duration firstElectionAfter) {
   public RaftTiming {
     Check.of("RaftTiming")
         .that(
-            electionAfter.compareTo(SHORTEST) >= 0,
+            electionAfter.compareTo(MIN_DURATION) >= 0,
             "electionAfter",
             electionAfter,
-            "at least " + SHORTEST.toMillis() + "ms")
+            "at least " + MIN_DURATION.toMillis() + "ms")
         .that(
-            firstElectionAfter.compareTo(SHORTEST) >= 0,
+            firstElectionAfter.compareTo(MIN_DURATION) >= 0,
             "firstElectionAfter",
             firstElectionAfter,
-            "at least " + SHORTEST.toMillis() + "ms")
+            "at least " + MIN_DURATION.toMillis() + "ms")
         .orThrow();
   }
 

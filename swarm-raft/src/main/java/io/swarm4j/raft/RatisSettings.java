@@ -24,7 +24,7 @@ import org.apache.ratis.util.TimeDuration;
 /** How Ratis is told what {@link RaftOptions} say, and spared its worse defaults. */
 final class RatisSettings {
   /** Longest entry of the log, in bytes; buffers of that size are allocated. */
-  static final int LONGEST_ENTRY = 8 << 20;
+  static final int MAX_ENTRY_LENGTH = 8 << 20;
 
   /** A start reads the open segment whole, even if a snapshot has all its entries. */
   private static final long LARGEST_SEGMENT = 4 << 20;
@@ -36,8 +36,8 @@ final class RatisSettings {
   private static final long SNAPSHOT_PIECE = 1 << 20;
 
   /**
-   * Pauses between tries to reach a follower, and their number: one that is back is found soon,
-   * lest the loss of another manager in the meantime costs the majority.
+   * Pauses between tries to reach a follower, and their number: one that is back is found soon, so
+   * that the loss of another manager in the meantime does not cost the majority.
    */
   private static final String FOLLOWER_RETRY = "1ms,10, 200ms,1000000000";
 
@@ -45,13 +45,13 @@ final class RatisSettings {
    * How long a leader may stand still without giving up the lead by itself: to lead on is safe as
    * long as the majority agrees, and to give up costs every node its session.
    */
-  private static final Duration LONGEST_STANDSTILL = Duration.ofSeconds(10);
+  private static final Duration MAX_STANDSTILL = Duration.ofSeconds(10);
 
   /**
    * How long a member that is to be added may be silent: the first connection, or the piece of a
    * snapshot, takes longer than a heartbeat.
    */
-  private static final Duration LONGEST_SILENCE_OF_A_NEWCOMER = Duration.ofSeconds(5);
+  private static final Duration MAX_SILENCE_OF_A_NEWCOMER = Duration.ofSeconds(5);
 
   private RatisSettings() {}
 
@@ -77,12 +77,11 @@ final class RatisSettings {
     RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(timing.longestSilence()));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, of(first));
     RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(first.multipliedBy(2)));
-    RaftServerConfigKeys.setStagingTimeout(properties, of(LONGEST_SILENCE_OF_A_NEWCOMER));
+    RaftServerConfigKeys.setStagingTimeout(properties, of(MAX_SILENCE_OF_A_NEWCOMER));
     RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
     // A leader that stood still, as in a collection of garbage, continues unless it was replaced.
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
-        properties, of(LONGEST_STANDSTILL));
-    RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(LONGEST_STANDSTILL));
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(MAX_STANDSTILL));
+    RaftServerConfigKeys.setSleepDeviationThreshold(properties, of(MAX_STANDSTILL));
     // A pause of the whole JVM, as of a suspended laptop, must not close the server for good.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
   }
@@ -101,12 +100,12 @@ final class RatisSettings {
   }
 
   private static void log(RaftProperties properties, long snapshotAfter) {
-    SizeInBytes longest = SizeInBytes.valueOf(LONGEST_ENTRY);
+    SizeInBytes longest = SizeInBytes.valueOf(MAX_ENTRY_LENGTH);
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, longest);
     RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
         properties, SizeInBytes.valueOf(SNAPSHOT_PIECE));
     RaftServerConfigKeys.Log.setWriteBufferSize(
-        properties, SizeInBytes.valueOf(LONGEST_ENTRY + 64));
+        properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + 64));
     // Space is given back by the segment.
     long segment = Math.min(LARGEST_SEGMENT, snapshotAfter / 2);
     RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(segment));
@@ -142,7 +141,7 @@ final class RatisSettings {
     GrpcConfigKeys.Server.setHost(properties, bind.getHostString());
     GrpcConfigKeys.Server.setPort(properties, bind.getPort());
     GrpcConfigKeys.setMessageSizeMax(
-        properties, SizeInBytes.valueOf(LONGEST_ENTRY + MESSAGE_SLACK));
+        properties, SizeInBytes.valueOf(MAX_ENTRY_LENGTH + MESSAGE_SLACK));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, FOLLOWER_RETRY);
     GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
     GrpcConfigKeys.Client.setWorkerGroupSize(properties, 2);

@@ -26,7 +26,7 @@ import org.apache.ratis.util.MD5FileUtil;
 
 /** Makes the directories of managers that begin with a given state. */
 final class Seeding {
-  private static final long PATIENCE_SECONDS = 60;
+  private static final long TIMEOUT_SECONDS = 60;
 
   private Seeding() {}
 
@@ -78,7 +78,7 @@ final class Seeding {
         logs.add(log);
         log.open(new Founder(begun));
       }
-      if (!begun.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!begun.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new UnavailableException(
             "the new group in " + directories.values() + " did not begin in time");
       }

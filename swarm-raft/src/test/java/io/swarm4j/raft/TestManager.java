@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 /** A manager's log and its copy of the state, without the manager. */
 final class TestManager implements Log.Replica, AutoCloseable {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final RaftLog log;
   private View state = View.EMPTY;
@@ -67,7 +67,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
 
   /** Raises the feature level of the state. */
   void writeAndAwait(int featureLevel) throws Exception {
-    log.propose(entry(featureLevel)).toCompletableFuture().get(PATIENCE.toSeconds(), SECONDS);
+    log.propose(entry(featureLevel)).toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
   }
 
   private synchronized LogEntry entry(int featureLevel) {
@@ -81,7 +81,7 @@ final class TestManager implements Log.Replica, AutoCloseable {
   }
 
   void writeAndAwait(ServiceSpec spec) throws Exception {
-    log.propose(entry(spec)).toCompletableFuture().get(PATIENCE.toSeconds(), SECONDS);
+    log.propose(entry(spec)).toCompletableFuture().get(TIMEOUT.toSeconds(), SECONDS);
   }
 
   @Override
@@ -161,11 +161,11 @@ final class TestManager implements Log.Replica, AutoCloseable {
 
   /** Waits for something to become true of this manager. */
   synchronized void await(String what, Predicate<TestManager> condition) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.test(this)) {
       long left = (deadline - System.nanoTime()) / 1_000_000;
       if (left <= 0) {
-        throw new AssertionError(id() + ": " + what + " did not happen in " + PATIENCE);
+        throw new AssertionError(id() + ": " + what + " did not happen in " + TIMEOUT);
       }
       wait(Math.min(left, 50)); // some conditions are not of the replica, and nobody notifies then
     }

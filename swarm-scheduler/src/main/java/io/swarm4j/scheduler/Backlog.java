@@ -134,9 +134,9 @@ final class Backlog implements ClusterModel.Listener {
   }
 
   /** Lets those that wait look at the nodes that changed for the better. */
-  void lookAgain() {
+  void recheck() {
     Set<WaitingTasks> lookers = haveNodesChanged() ? assessed : needRoom;
-    lookAgainByRules();
+    recheckByRules();
     if (easedCount == 0) {
       return;
     }
@@ -168,7 +168,7 @@ final class Backlog implements ClusterModel.Listener {
    * Lets those look at all nodes again that have rules towards tasks which came or went; whether
    * there is more to do now.
    */
-  boolean lookAgainByRules() {
+  boolean recheckByRules() {
     moved.forEach(service -> model().rules.forEachConcerned(service, this::rulesChanged));
     moved.clear();
     if (haveNodesChanged()) {

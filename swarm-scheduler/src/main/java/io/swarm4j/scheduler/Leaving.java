@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Leaving {
   /** More tasks than one transaction places. */
-  private static final int MOST = 256;
+  private static final int MAX_COUNT = 256;
 
   private static final int[] NONE = {};
 
@@ -26,7 +26,7 @@ final class Leaving {
     if (waiting.group.mostPerNode > 0 || !takesOver(waiting, state)) {
       return NONE;
     }
-    return waiting.first(MOST).stream()
+    return waiting.first(MAX_COUNT).stream()
         .flatMap(id -> before(state, id).stream())
         .mapToInt(task -> model.activeOn(task.id()))
         .filter(slot -> slot >= 0)

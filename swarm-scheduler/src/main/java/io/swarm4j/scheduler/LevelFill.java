@@ -9,7 +9,7 @@ package io.swarm4j.scheduler;
  */
 final class LevelFill implements NodeSelector {
   /** Nodes without room that are met before the nodes with room are asked for as a set. */
-  private static final int MOST_MISSES = 32;
+  private static final int MAX_MISSES = 32;
 
   private final ClusterModel model;
   private final NodeTable nodes;
@@ -163,7 +163,7 @@ final class LevelFill implements NodeSelector {
         model.take(group, slot);
         return slot;
       }
-      if (++misses == MOST_MISSES && group.room != null) {
+      if (++misses == MAX_MISSES && group.room != null) {
         keepThoseWithRoom(group.room);
       }
     }

@@ -46,7 +46,7 @@ final class NodeOrder {
     int position = nodes.positions[slot];
     if (strategy == Strategy.BIN_PACK) {
       fullness[slot] = nodes.fullness(slot);
-      ranks[slot] = Rank.of(failures, 0, Math.max(0, Rank.MOST - nodes.tasks[slot]), position);
+      ranks[slot] = Rank.of(failures, 0, Math.max(0, Rank.MAX_COUNT - nodes.tasks[slot]), position);
     } else {
       int ofService = group.service.counts.get(slot);
       ranks[slot] = Rank.of(failures, ofService, nodes.tasks[slot], position);

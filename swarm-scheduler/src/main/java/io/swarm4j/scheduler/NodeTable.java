@@ -114,8 +114,8 @@ final class NodeTable {
   }
 
   private int newSlot() {
-    if (slotCount > Rank.MOST) {
-      throw new IllegalStateException("more than " + Rank.MOST + " nodes are not supported");
+    if (slotCount > Rank.MAX_COUNT) {
+      throw new IllegalStateException("more than " + Rank.MAX_COUNT + " nodes are not supported");
     }
     if (slotCount == nodes.length) {
       int length = Math.max(16, slotCount * 2);
@@ -231,16 +231,16 @@ final class NodeTable {
   void countUp(int slot) {
     int count = tasks[slot]++;
     if (inPosition && positions[slot] >= 0) {
-      levels.remove(positions[slot], Math.min(count, Rank.MOST));
-      levels.add(positions[slot], Math.min(count + 1, Rank.MOST));
+      levels.remove(positions[slot], Math.min(count, Rank.MAX_COUNT));
+      levels.add(positions[slot], Math.min(count + 1, Rank.MAX_COUNT));
     }
   }
 
   void countDown(int slot) {
     int count = tasks[slot]--;
     if (inPosition && positions[slot] >= 0) {
-      levels.remove(positions[slot], Math.min(count, Rank.MOST));
-      levels.add(positions[slot], Math.min(count - 1, Rank.MOST));
+      levels.remove(positions[slot], Math.min(count, Rank.MAX_COUNT));
+      levels.add(positions[slot], Math.min(count - 1, Rank.MAX_COUNT));
     }
   }
 
@@ -308,11 +308,11 @@ final class NodeTable {
     ready = new long[Bits.words(count)];
     levels.reset(ready.length);
     for (int position = 0; position < count; position++) {
-      int slot = (int) lots[position] & Rank.MOST;
+      int slot = (int) lots[position] & Rank.MAX_COUNT;
       slotAt[position] = slot;
       positions[slot] = position;
       Bits.set(ready, position, Objects.requireNonNull(nodes[slot]).isSchedulable());
-      levels.add(position, Math.min(tasks[slot], Rank.MOST));
+      levels.add(position, Math.min(tasks[slot], Rank.MAX_COUNT));
     }
   }
 
@@ -330,7 +330,7 @@ final class NodeTable {
     settleTies(keys, count);
     int[] slots = new int[count];
     for (int i = 0; i < count; i++) {
-      slots[i] = (int) keys[i] & Rank.MOST;
+      slots[i] = (int) keys[i] & Rank.MAX_COUNT;
     }
     return slots;
   }
@@ -353,8 +353,8 @@ final class NodeTable {
   private void settleTies(long[] lots, int count) {
     for (int i = 1; i < count; i++) {
       for (int j = i; j > 0 && lots[j] >> SLOT_BITS == lots[j - 1] >> SLOT_BITS; j--) {
-        NodeId left = ids[(int) lots[j - 1] & Rank.MOST];
-        NodeId right = ids[(int) lots[j] & Rank.MOST];
+        NodeId left = ids[(int) lots[j - 1] & Rank.MAX_COUNT];
+        NodeId right = ids[(int) lots[j] & Rank.MAX_COUNT];
         if (left.compareTo(right) <= 0) {
           break;
         }

@@ -13,7 +13,7 @@ public final class PlacementOptions {
   /** As Docker does: spread, built-in filters only. */
   public static final PlacementOptions DEFAULT = builder().build();
 
-  private static final int MOST_EXTENSIONS = 32;
+  private static final int MAX_EXTENSIONS = 32;
 
   private final Strategy strategy;
   private final List<Filter> filters;
@@ -130,13 +130,13 @@ public final class PlacementOptions {
                   + "; it must be a finite number");
         }
       }
-      if (filters.size() > MOST_EXTENSIONS || scorers.size() > MOST_EXTENSIONS) {
+      if (filters.size() > MAX_EXTENSIONS || scorers.size() > MAX_EXTENSIONS) {
         throw new IllegalArgumentException(
             filters.size()
                 + " filters and "
                 + scorers.size()
                 + " scorers were given; at most "
-                + MOST_EXTENSIONS
+                + MAX_EXTENSIONS
                 + " of each are possible");
       }
       return new PlacementOptions(this);

@@ -6,9 +6,9 @@ package io.swarm4j.scheduler;
  */
 final class Rank {
   /** Largest number of tasks on one node, and of nodes, that is told apart. */
-  static final int MOST = (1 << 19) - 1;
+  static final int MAX_COUNT = (1 << 19) - 1;
 
-  static final int MOST_FAILURES = 63;
+  static final int MAX_FAILURES = 63;
 
   private static final int FAILURES_SHIFT = 57;
   private static final int SERVICE_SHIFT = 38;
@@ -17,14 +17,14 @@ final class Rank {
   private Rank() {}
 
   static long of(int failures, int tasksOfService, int tasks, int position) {
-    return (long) Math.min(failures, MOST_FAILURES) << FAILURES_SHIFT
-        | (long) Math.min(tasksOfService, MOST) << SERVICE_SHIFT
-        | (long) Math.min(tasks, MOST) << TASKS_SHIFT
+    return (long) Math.min(failures, MAX_FAILURES) << FAILURES_SHIFT
+        | (long) Math.min(tasksOfService, MAX_COUNT) << SERVICE_SHIFT
+        | (long) Math.min(tasks, MAX_COUNT) << TASKS_SHIFT
         | position;
   }
 
   static int position(long rank) {
-    return (int) rank & MOST;
+    return (int) rank & MAX_COUNT;
   }
 
   static int failures(long rank) {

@@ -8,7 +8,7 @@ import java.util.Map;
 
 /** Collects what would make single nodes take a task, and keeps the smallest changes. */
 final class Remedies {
-  private static final int MOST = 3;
+  private static final int MAX_COUNT = 3;
 
   /** The best for each set of filters, as bits, so that not all are of one kind. */
   private final Map<Long, Candidate> best = new HashMap<>();
@@ -52,6 +52,11 @@ final class Remedies {
 
   /** The smallest first. */
   List<Remedy> smallest() {
-    return best.values().stream().sorted().map(Candidate::remedy).distinct().limit(MOST).toList();
+    return best.values().stream()
+        .sorted()
+        .map(Candidate::remedy)
+        .distinct()
+        .limit(MAX_COUNT)
+        .toList();
   }
 }

@@ -54,7 +54,7 @@ final class SchedulingTurns {
       reservations.apply(change, state);
     }
     quotas.follow(changes, state);
-    backlog.lookAgain();
+    backlog.recheck();
   }
 
   /** Does what fits into the transaction; asks for a further turn if something is left. */
@@ -68,7 +68,7 @@ final class SchedulingTurns {
       while (backlog.hasQueued() && !tx.isFull()) {
         place(backlog.next(), tx);
       }
-    } while (backlog.lookAgainByRules() && !tx.isFull());
+    } while (backlog.recheckByRules() && !tx.isFull());
     while (!backlog.telling.isEmpty() && !tx.isFull()) {
       tell(backlog.telling.element(), tx);
     }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskGroup {
   /** The depth of the spread tree; only a spec that an earlier version stored can have more. */
-  private static final int MOST_PREFERENCES = 1000;
+  private static final int MAX_PREFERENCES = 1000;
 
   final ServiceUsage service;
   final String scope;
@@ -109,7 +109,7 @@ final class TaskGroup {
         spec.task().placement().preferences().stream()
             .filter(SpreadPreference::hasEffect)
             .distinct()
-            .limit(MOST_PREFERENCES)
+            .limit(MAX_PREFERENCES)
             .toList();
     this.keepsData = LocalData.isKept(spec);
     this.filters = filters;

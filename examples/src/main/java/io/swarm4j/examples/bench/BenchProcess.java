@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** A {@link BenchNode} that runs. Thread-safe. */
 final class BenchProcess implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 90;
+  private static final long TIMEOUT_SECONDS = 90;
 
   private final String name;
   private final List<String> command = new ArrayList<>();
@@ -90,7 +90,7 @@ final class BenchProcess implements AutoCloseable {
 
   /** Waits for the answer. */
   String get(String words) {
-    return ask(words).orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+    return ask(words).orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /** As {@code kill -9}; waits for its end. */

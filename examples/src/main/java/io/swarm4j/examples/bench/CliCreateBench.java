@@ -15,7 +15,7 @@ final class CliCreateBench {
   /** A name under which a pull is refused at once: Docker asks the registry before each task. */
   private static final String IMAGE = "127.0.0.1:1/customer";
 
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final String ours;
   private final String docker;
@@ -60,7 +60,7 @@ final class CliCreateBench {
     service(host, "create", option, "--no-resolve-image", "--name", name, IMAGE);
     double millis = (System.nanoTime() - begin) / 1e6;
     while (!service(host, "ps", "--format", "{{.CurrentState}}", name).startsWith("Running")) {
-      if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+      if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
         throw new IllegalStateException(service(host, "ps", "--no-trunc", name));
       }
     }

@@ -15,14 +15,14 @@ final class CommitBench {
   private static final int[] SIZES = {256, 4096};
   private static final double WARM_UP_SECONDS = 4;
   private static final double SECONDS = 2;
-  private static final double LEAST_SECONDS = 0.1;
+  private static final double MIN_SECONDS = 0.1;
 
   private CommitBench() {}
 
   static List<Measurement> run(Extent extent) {
     int samples = extent.samples();
-    double warmUp = extent.smallest() ? LEAST_SECONDS : WARM_UP_SECONDS;
-    double seconds = extent.smallest() ? LEAST_SECONDS : SECONDS;
+    double warmUp = extent.smallest() ? MIN_SECONDS : WARM_UP_SECONDS;
+    double seconds = extent.smallest() ? MIN_SECONDS : SECONDS;
     try (CommitTarget swarm = SwarmTarget.start();
         CommitTarget etcd = EtcdTarget.start()) {
       for (CommitTarget target : List.of(swarm, etcd)) {

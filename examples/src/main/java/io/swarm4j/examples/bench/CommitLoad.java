@@ -14,18 +14,18 @@ import java.util.concurrent.atomic.AtomicReference;
  */
 record CommitLoad(double perSecond, double medianMicros, double p99Micros) {
   private static final int KEYS = 1_000;
-  private static final int MOST = 2_000_000;
+  private static final int MAX_COUNT = 2_000_000;
 
   /** Keeps {@code window} writes of {@code bytes} each under way for a while. */
   static CommitLoad run(CommitTarget target, int window, int bytes, double seconds) {
     byte[] value = new byte[bytes];
-    long[] nanos = new long[MOST];
+    long[] nanos = new long[MAX_COUNT];
     AtomicInteger done = new AtomicInteger();
     AtomicReference<Throwable> failure = new AtomicReference<>();
     Semaphore free = new Semaphore(window);
     long begin = System.nanoTime();
     long end = begin + (long) (seconds * 1e9);
-    for (int i = 0; System.nanoTime() < end && i < MOST && failure.get() == null; i++) {
+    for (int i = 0; System.nanoTime() < end && i < MAX_COUNT && failure.get() == null; i++) {
       free.acquireUninterruptibly();
       long start = System.nanoTime();
       target

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
  * number of increments since whose fate is unknown. Less is a lost write, more a repeated one.
  */
 final class CountingWriter implements Runnable {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final String counter;
   private final List<BenchProcess> managers;
@@ -50,7 +50,7 @@ final class CountingWriter implements Runnable {
                 managers
                     .get(manager)
                     .ask("increment " + counter)
-                    .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                    .orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                     .join());
         acknowledged.accept(asked, System.nanoTime());
         check(answer);

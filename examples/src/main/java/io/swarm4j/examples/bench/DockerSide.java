@@ -22,10 +22,10 @@ import java.util.function.BooleanSupplier;
 final class DockerSide implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(10);
 
   /** As the docker command line has it when it waits for a service. */
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(200);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
   private final String address;
   private final String name;
@@ -142,10 +142,10 @@ final class DockerSide implements AutoCloseable {
   /** Short beside the wait, which each look lengthens by the CPU that it takes. */
   private static Duration pauseAfter(Duration waited) {
     Duration part = waited.dividedBy(20);
-    if (part.compareTo(SHORTEST_PAUSE) < 0) {
-      return SHORTEST_PAUSE;
+    if (part.compareTo(MIN_PAUSE) < 0) {
+      return MIN_PAUSE;
     }
-    return part.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : part;
+    return part.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : part;
   }
 
   @Override

@@ -50,7 +50,7 @@ import java.util.stream.IntStream;
 final class Fleet implements AutoCloseable {
   private static final Duration CALL = Duration.ofSeconds(60);
   private static final int JOINS_AT_A_TIME = 50;
-  private static final int MOST_BACKLOG = 32;
+  private static final int MAX_BACKLOG = 32;
   private static final RecordMarshaller<FromManager> WIRE =
       new RecordMarshaller<>(FromManager.class);
 
@@ -107,7 +107,7 @@ final class Fleet implements AutoCloseable {
     SimulatedRuntime runtime = SimulatedRuntime.instant(loop, time.newChance());
     runtime.describeAs(runtime.describe().withHostname(name).withDataPathAddress(address));
     Managers counted =
-        (receiver, closed) -> attempt(remote, receiver.andThen(said -> hear(id, said)), closed);
+        (receiver, closed) -> attempt(remote, receiver.andThen(said -> handle(id, said)), closed);
     Agent agent =
         new Agent(id, address, runtime, loop, time.newChance(), counted, NameResolver.NONE);
     agent.tell(
@@ -128,7 +128,7 @@ final class Fleet implements AutoCloseable {
    * out. Attempts that wait for a manager are not limited.
    */
   private Managers.Link attempt(Managers remote, Consumer<ToNode> receiver, Runnable closed) {
-    if (backlog.get() >= MOST_BACKLOG) {
+    if (backlog.get() >= MAX_BACKLOG) {
       throw new UnavailableException("the fleet is behind");
     }
     Managers.Link link = remote.connect(receiver, closed);
@@ -142,7 +142,7 @@ final class Fleet implements AutoCloseable {
     return link;
   }
 
-  private void hear(NodeId worker, ToNode message) {
+  private void handle(NodeId worker, ToNode message) {
     if (!(message instanceof ToNode.HeartbeatHeard)) {
       count(worker, new FromManager.Says(message));
     }

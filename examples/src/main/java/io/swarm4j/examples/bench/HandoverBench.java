@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * when one is killed or terminated, and what an idle one costs. Every second try hits the leader.
  */
 final class HandoverBench {
-  private static final Duration SHORTEST = Duration.ofSeconds(2);
+  private static final Duration MIN_DURATION = Duration.ofSeconds(2);
   private static final Duration USUAL = Duration.ofSeconds(5);
   private static final Duration FOR_A_BUSY_MACHINE = Duration.ofSeconds(8);
   private static final int KILLS_PER_SAMPLE = 10;
@@ -35,10 +35,10 @@ final class HandoverBench {
       double[] kills;
       double[] gaps;
       Measurement idleAtShortest;
-      Duration failover = extent.smallest() ? FOR_A_BUSY_MACHINE : SHORTEST;
+      Duration failover = extent.smallest() ? FOR_A_BUSY_MACHINE : MIN_DURATION;
       try (MemberCluster cluster = new MemberCluster(folder.path().resolve("short"), failover, 0)) {
         cluster.start();
-        idleAtShortest = idle(cluster, SHORTEST, extent);
+        idleAtShortest = idle(cluster, MIN_DURATION, extent);
         kills = tries(cluster, cluster::kill, extent.samples() * extent.of(KILLS_PER_SAMPLE, 1));
         gaps =
             tries(
@@ -46,7 +46,7 @@ final class HandoverBench {
                 cluster::terminate,
                 extent.samples() * extent.of(TERMINATIONS_PER_SAMPLE, 1));
       }
-      double limit = SHORTEST.toSeconds();
+      double limit = MIN_DURATION.toSeconds();
       double[] late = {DoubleStream.of(kills).filter(seconds -> seconds > limit).count()};
       List<Measurement> figures =
           new ArrayList<>(

@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  */
 record InstalledNode(Process process, Path socket, Path log, double seconds, double cpuSeconds)
     implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(10);
 
   /**
@@ -49,7 +49,7 @@ record InstalledNode(Process process, Path socket, Path log, double seconds, dou
     Process process =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     while (!isReady(socket)) {
-      if (!process.isAlive() || System.nanoTime() - begun > PATIENCE.toNanos()) {
+      if (!process.isAlive() || System.nanoTime() - begun > TIMEOUT.toNanos()) {
         process.destroyForcibly();
         throw new IOException("the node in " + home + " is not ready:\n" + Files.readString(log));
       }

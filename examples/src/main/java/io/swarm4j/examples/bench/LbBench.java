@@ -44,7 +44,7 @@ final class LbBench {
   /** Ten thousand, or as many as a proxy may have: each takes it two open files. */
   private static final int IDLE = Math.min(10_000, (openFiles() - 1_000) / 2);
 
-  private static final double MOST_KIB = 8;
+  private static final double MAX_KIB = 8;
   private static final double IDLE_COST = 1.2;
   private static final Pattern REQUESTS = Pattern.compile("(\\d+) requests in ([0-9.]+)(m?)s");
   private static final Pattern P99 = Pattern.compile("99%\\s+([0-9.]+)(us|ms|s)");
@@ -256,7 +256,7 @@ final class LbBench {
     try {
       double each = (double) (contender.peer.residentKib() - before) / idle;
       return new Measurement(
-          idleName(contender), "KiB each", new double[] {each}, false, contender.aim(MOST_KIB), "");
+          idleName(contender), "KiB each", new double[] {each}, false, contender.aim(MAX_KIB), "");
     } finally {
       crowd.close();
     }

@@ -31,7 +31,7 @@ import java.util.stream.DoubleStream;
  * scrape.
  */
 final class MetricsBench {
-  private static final double MOST_SLOWDOWN = 1.03;
+  private static final double MAX_SLOWDOWN = 1.03;
 
   /** Many short turns for a sample, so that a slow moment of the machine hits both sides. */
   private static final int TURNS = 41;
@@ -78,7 +78,7 @@ final class MetricsBench {
         "of that without both",
         ratios,
         false,
-        MOST_SLOWDOWN,
+        MAX_SLOWDOWN,
         "");
   }
 

@@ -31,7 +31,7 @@ final class SessionsBench implements AutoCloseable {
   private static final int SAMPLE_MILLIS = 5_000; // a heartbeat period
   private static final int WARM_UP_UPDATES = 2;
   private static final double MIB = 1 << 20;
-  private static final Duration PATIENCE = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final int workers;
   private final Extent extent;
@@ -213,9 +213,9 @@ final class SessionsBench implements AutoCloseable {
     long begun = System.nanoTime();
     for (int count = 0; count < wanted; count = counter.getAsInt()) {
       LOG.debug("{} of {} {}", count, wanted, what);
-      if (secondsSince(begun) > PATIENCE.toSeconds()) {
+      if (secondsSince(begun) > TIMEOUT.toSeconds()) {
         throw new IllegalStateException(
-            "after " + PATIENCE.toMinutes() + " min, only " + count + " of " + wanted + " " + what);
+            "after " + TIMEOUT.toMinutes() + " min, only " + count + " of " + wanted + " " + what);
       }
       TimeUnit.MILLISECONDS.sleep(250);
     }

@@ -36,7 +36,7 @@ final class Checklist {
     this.out = out;
   }
 
-  /** Fails the present check unless {@code holds}. */
+  /** Fails the current check unless {@code holds}. */
   static void expect(boolean holds, String expected, Object seen) {
     if (!holds) {
       throw new Mismatch(expected, seen);

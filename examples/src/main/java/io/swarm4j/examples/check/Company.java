@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 
 /** The stack under check, as its clients and its operator see it. */
 final class Company {
-  static final Duration PATIENCE = Duration.ofSeconds(10);
+  static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration ANSWER = Duration.ofSeconds(5);
   private static final Pattern TASK = Pattern.compile("\"(?:task|servedBy)\":\"([^\"]+)\"");
@@ -123,7 +123,7 @@ final class Company {
 
   /** Expects that a tier becomes what its spec says, with that many tasks. */
   void expectConverged(String tier, int tasks) {
-    Convergence outcome = swarm.services().await(tier, PATIENCE);
+    Convergence outcome = swarm.services().await(tier, TIMEOUT);
     expect(
         outcome instanceof Convergence.Converged converged && converged.tasks() == tasks,
         tasks + " running tasks of " + tier,
@@ -133,7 +133,7 @@ final class Company {
   /** Waits for a condition. */
   void expectSoon(String what, Predicate<View> condition) {
     expect(
-        swarm.await(condition, PATIENCE), what + " within " + PATIENCE.toSeconds() + " s", state());
+        swarm.await(condition, TIMEOUT), what + " within " + TIMEOUT.toSeconds() + " s", state());
   }
 
   /** Scales a tier and expects that it gets there. */

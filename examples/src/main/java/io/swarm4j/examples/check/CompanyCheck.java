@@ -92,7 +92,7 @@ public final class CompanyCheck {
         () -> {
           long start = System.nanoTime();
           swarm.stacks().deploy(stack);
-          StackConvergence outcome = swarm.stacks().await(stack.name(), Company.PATIENCE);
+          StackConvergence outcome = swarm.stacks().await(stack.name(), Company.TIMEOUT);
           company.expectConverged(company.customer(), 3);
           company.expectConverged(company.balance(), 2);
           return outcome.services().keySet()
@@ -186,7 +186,7 @@ public final class CompanyCheck {
           List<Task> tasks = company.alive(company.balance());
           tasks.forEach(task -> before.add(task.id()));
           io.swarm4j.examples.apps.HttpGet.of(
-              company.everywhere().get(0), "/critical", Company.PATIENCE);
+              company.everywhere().get(0), "/critical", Company.TIMEOUT);
           company.expectSoon(
               "the end of a task",
               view ->

@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
     exitCodeListHeading = "Exit codes:%n",
     exitCodeList = {"0:no undeclared difference", "1:there is one", "2:wrong usage"})
 public final class CompareCommand implements Callable<Integer> {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   @Option(names = "--sequences", description = "How many (default: ${DEFAULT-VALUE})")
   private int sequences = 200;
@@ -76,7 +76,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
       } finally {
         node.destroy();
-        if (!node.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!node.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
           node.destroyForcibly();
         }
       }
@@ -141,7 +141,7 @@ public final class CompareCommand implements Callable<Integer> {
   /** The address of its Engine API, once it serves that. */
   private static String awaitNode(Process node, Path folder)
       throws IOException, InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!Files.readString(folder.resolve("log")).contains("DOCKER_HOST=")) {
       if (node.waitFor(100, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
         throw new UnavailableException(

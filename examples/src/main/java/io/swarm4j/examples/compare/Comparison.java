@@ -18,7 +18,7 @@ final class Comparison {
   /** For how long states that are at rest and do not change may differ. */
   private static final Duration AT_REST = Duration.ofSeconds(6);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Side docker;
   private final Side ours;
@@ -76,7 +76,7 @@ final class Comparison {
   }
 
   void clear() throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     for (boolean theirs = false, own = false; ; Thread.sleep(POLL.toMillis())) {
       theirs = theirs || docker.clear();
       own = own || ours.clear();
@@ -105,7 +105,7 @@ final class Comparison {
       changed = rests && found.equals(before) ? changed : now;
       if ((rests && found.isEmpty())
           || now - changed > AT_REST.toNanos()
-          || now - begun > PATIENCE.toNanos()) {
+          || now - begun > TIMEOUT.toNanos()) {
         return states;
       }
       before = found;

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 /** A swarm of one node as its user has it: by the docker command line and the Engine API. */
 final class Side implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final String address;
   private final Path folder;
@@ -41,7 +41,7 @@ final class Side implements AutoCloseable {
     this.http =
         new ZerodepDockerHttpClient.Builder()
             .dockerHost(URI.create(address))
-            .responseTimeout(PATIENCE)
+            .responseTimeout(TIMEOUT)
             .build();
     this.settings = get("/swarm").path("Spec");
   }
@@ -66,9 +66,9 @@ final class Side implements AutoCloseable {
   }
 
   Answer answer(Process process) throws IOException, InterruptedException {
-    if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+    if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
-      return new Answer(-1, "no end within " + PATIENCE.toSeconds() + " s");
+      return new Answer(-1, "no end within " + TIMEOUT.toSeconds() + " s");
     }
     return new Answer(process.exitValue(), Files.readString(folder.resolve("output")));
   }

@@ -149,7 +149,7 @@ final class Snapshot {
     }
   }
 
-  /** Whether the previous spec of a service is the same as its present one. */
+  /** Whether the previous spec of a service is the same as its current one. */
   boolean repeatsSpec(String service) {
     return repeating.contains(service.toLowerCase(Locale.ROOT));
   }

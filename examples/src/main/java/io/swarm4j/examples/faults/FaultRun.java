@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 final class FaultRun implements AutoCloseable {
   private static final int MANAGERS = 3;
   private static final Duration RECOVERY = Duration.ofSeconds(90);
-  private static final int LONGEST_PAUSE_MILLIS = 400;
+  private static final int MAX_PAUSE_MILLIS = 400;
 
   /** Long enough for every manager to answer a read after the last write. */
   private static final long IDLE_MILLIS = 700;
@@ -167,8 +167,7 @@ final class FaultRun implements AutoCloseable {
 
   private void strike(Kind kind) throws IOException, InterruptedException {
     int victim = 1 + random.nextInt(MANAGERS);
-    long millis =
-        onlyPauses ? 1L + random.nextInt(LONGEST_PAUSE_MILLIS) : 300L + random.nextInt(3700);
+    long millis = onlyPauses ? 1L + random.nextInt(MAX_PAUSE_MILLIS) : 300L + random.nextInt(3700);
     long begin = System.nanoTime();
     kind.fault.strike(victim, millis);
     String newest = ledger.newest();

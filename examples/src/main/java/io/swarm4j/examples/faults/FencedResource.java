@@ -37,7 +37,7 @@ final class FencedResource {
   private record Pause(String member, Instant from, Instant to) {}
 
   /** Takes a line of a {@link MemberProgram}. */
-  synchronized void hear(String member, String line) {
+  synchronized void handle(String member, String line) {
     String[] words = line.split(" ");
     if (words.length == 4 && words[0].equals("write")) {
       write(member, words[1], Long.parseLong(words[2]), Instant.parse(words[3]));

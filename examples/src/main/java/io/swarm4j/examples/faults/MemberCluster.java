@@ -28,9 +28,9 @@ public final class MemberCluster implements AutoCloseable {
   public static final int MEMBERS = 3;
 
   /** What takes longer than this, even on a busy machine, does not happen any more. */
-  private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
-  private static final int LOOK_MILLIS = 20;
+  private static final int POLL_INTERVAL_MILLIS = 20;
   private static final String SECRET = "the secret of a cluster on this machine";
 
   private final Path directory;
@@ -90,7 +90,7 @@ public final class MemberCluster implements AutoCloseable {
         name,
         addresses.get(number - 1),
         network == null ? List.of() : network.add(number),
-        line -> resource.hear(name, line));
+        line -> resource.handle(name, line));
   }
 
   /**
@@ -240,9 +240,9 @@ public final class MemberCluster implements AutoCloseable {
   public Duration terminate(int number) throws InterruptedException {
     Map<String, Holder> held = heldBy(number);
     Instant asked = Instant.now();
-    if (!process(number).terminate(PATIENCE)) {
+    if (!process(number).terminate(TIMEOUT)) {
       throw new IllegalStateException(
-          name(number) + " has not ended " + PATIENCE + " after SIGTERM");
+          name(number) + " has not ended " + TIMEOUT + " after SIGTERM");
     }
     awaitTakeover(number, held, asked);
     return held.entrySet().stream()
@@ -283,18 +283,18 @@ public final class MemberCluster implements AutoCloseable {
   }
 
   void await(String what, BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
         throw new IllegalStateException(
             "waited "
-                + PATIENCE
+                + TIMEOUT
                 + " in vain for "
                 + what
                 + "; the holders are "
                 + resource.holders());
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_INTERVAL_MILLIS);
     }
   }
 

@@ -29,7 +29,7 @@ final class MemberProgram {
   private static final int WRITES_PER_PERIOD = 20;
 
   /** What the shortest failover time leaves a task to end in. */
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(200);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(200);
 
   private MemberProgram() {}
 
@@ -104,10 +104,9 @@ final class MemberProgram {
   private static void reportPauses() {
     Instant before = Instant.now();
     while (true) {
-      LockSupport.parkNanos(SHORTEST_PAUSE.toNanos() / 2);
+      LockSupport.parkNanos(MIN_PAUSE.toNanos() / 2);
       Instant now = Instant.now();
-      if (Duration.between(before, now).compareTo(SHORTEST_PAUSE.multipliedBy(3).dividedBy(2))
-          > 0) {
+      if (Duration.between(before, now).compareTo(MIN_PAUSE.multipliedBy(3).dividedBy(2)) > 0) {
         System.out.println("pause " + before + " " + now);
       }
       before = now;

@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  * the time.
  */
 final class SoakRun implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration TIMEOUT = Duration.ofSeconds(120);
   private static final long RETRY_MILLIS = 200;
   private static final int MANAGERS = 3;
   private static final int WORKERS = 3;
@@ -162,7 +162,7 @@ final class SoakRun implements AutoCloseable {
   }
 
   private void awaitWeb() {
-    Convergence outcome = swarm.services().await(WEB, PATIENCE);
+    Convergence outcome = swarm.services().await(WEB, TIMEOUT);
     if (!outcome.isConverged()) {
       throw new IllegalStateException(outcome.toString());
     }
@@ -174,9 +174,9 @@ final class SoakRun implements AutoCloseable {
             view ->
                 view.nodes().stream()
                     .anyMatch(each -> each.hostname().equals(node) && condition.test(each)),
-            PATIENCE);
+            TIMEOUT);
     if (!there) {
-      throw new IllegalStateException(node + " is not " + what + " after " + PATIENCE);
+      throw new IllegalStateException(node + " is not " + what + " after " + TIMEOUT);
     }
   }
 
@@ -190,7 +190,7 @@ final class SoakRun implements AutoCloseable {
       try {
         return request.get();
       } catch (UnavailableException unsure) {
-        if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+        if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
           throw unsure;
         }
         log.accept("again: " + unsure.getMessage());
@@ -240,7 +240,7 @@ final class SoakRun implements AutoCloseable {
 
   private String rotate() throws InterruptedException {
     SecretSpec next = SecretSpec.of(SECRET, Long.toString(random.nextLong()));
-    Rotation rotation = insist(() -> swarm.secrets().rotate(next, PATIENCE));
+    Rotation rotation = insist(() -> swarm.secrets().rotate(next, TIMEOUT));
     if (!rotation.isComplete()) {
       throw new IllegalStateException("not rotated: " + rotation.unconfirmed());
     }
@@ -270,7 +270,7 @@ final class SoakRun implements AutoCloseable {
     try {
       Files.writeString(file, COMPOSE);
       insist(() -> swarm.stacks().deploy(STACK, file));
-      if (!swarm.stacks().await(STACK, PATIENCE).isConverged()) {
+      if (!swarm.stacks().await(STACK, TIMEOUT).isConverged()) {
         throw new IllegalStateException("the stack does not run: " + swarm.stacks().tasks(STACK));
       }
       insist(

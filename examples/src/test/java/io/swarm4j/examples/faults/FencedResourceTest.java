@@ -15,11 +15,11 @@ class FencedResourceTest {
   }
 
   private void write(String member, long token, int second) {
-    resource.hear(member, "write billing " + token + " " + at(second));
+    resource.handle(member, "write billing " + token + " " + at(second));
   }
 
   private void run(int number, long token, int due) {
-    resource.hear("m1", "run " + number + " " + token + " " + at(due));
+    resource.handle("m1", "run " + number + " " + token + " " + at(due));
   }
 
   @Test

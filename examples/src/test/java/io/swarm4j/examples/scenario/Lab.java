@@ -29,7 +29,7 @@ import java.util.function.UnaryOperator;
  * strictly as the reference does, and the stock docker CLI to drive them.
  */
 final class Lab implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   final Swarm swarm;
   private final Path folder;
@@ -101,7 +101,7 @@ final class Lab implements AutoCloseable {
 
   void converged(String... services) {
     for (String service : services) {
-      assertThat(swarm.services().await(service, PATIENCE).isConverged()).as(service).isTrue();
+      assertThat(swarm.services().await(service, TIMEOUT).isConverged()).as(service).isTrue();
     }
   }
 
@@ -146,11 +146,11 @@ final class Lab implements AutoCloseable {
 
   /** Repeats a look until it shows what is expected, as the scenarios' {@code poll} does. */
   static <T> T poll(Callable<T> look, java.util.function.Predicate<T> expected) throws Exception {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     T seen = look.call();
     while (!expected.test(seen)) {
       if (System.nanoTime() > end) {
-        throw new AssertionError("not within " + PATIENCE + "; last seen: " + seen);
+        throw new AssertionError("not within " + TIMEOUT + "; last seen: " + seen);
       }
       TimeUnit.MILLISECONDS.sleep(100);
       seen = look.call();

@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class AddressChanges {
   /** The tables lack the scope and the interface of an IPv4 address. */
-  static final int MOST_SKIPPED = 30;
+  static final int MAX_SKIPPED = 30;
 
   /** The table of a router is not worth reading. */
-  private static final int MOST_BYTES = 64 << 10;
+  private static final int MAX_BYTES = 64 << 10;
 
   private final Path tables;
   private @Nullable String known;
@@ -31,7 +31,7 @@ final class AddressChanges {
   /** Runs {@code list}, unless the tables are as they were when it last succeeded. */
   void ifChanged(Runnable list) {
     String present = read();
-    if (present == null || !present.equals(known) || ++skipped > MOST_SKIPPED) {
+    if (present == null || !present.equals(known) || ++skipped > MAX_SKIPPED) {
       list.run();
       known = present;
       skipped = 0;
@@ -41,8 +41,8 @@ final class AddressChanges {
   private @Nullable String read() {
     Path ipv6 = tables.resolve("if_inet6");
     try (InputStream ipv4 = Files.newInputStream(tables.resolve("fib_trie"))) {
-      byte[] table = ipv4.readNBytes(MOST_BYTES);
-      if (table.length == MOST_BYTES) {
+      byte[] table = ipv4.readNBytes(MAX_BYTES);
+      if (table.length == MAX_BYTES) {
         return null;
       }
       return new String(table, ISO_8859_1)

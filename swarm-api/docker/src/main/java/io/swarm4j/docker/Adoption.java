@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Goes through what earlier lives of a runtime have left on its engine: what runs, or has ended by
- * itself, is taken over, all else of theirs removed. Can be repeated until it comes to its end; for
- * one thread at a time.
+ * Goes through what previous incarnations of a runtime have left on its engine: what runs, or has
+ * ended by itself, is taken over, all else of theirs removed. Can be repeated until it comes to its
+ * end; for one thread at a time.
  */
 final class Adoption {
   private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
@@ -76,7 +76,7 @@ final class Adoption {
   }
 
   private void takeGuest(TaskId task, @Nullable String addedTo) {
-    guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).look();
+    guests.computeIfAbsent(task, first -> runtime.guest(task, addedTo)).poll();
   }
 
   /** What was taken over, once the removal of all else has been tried. */
@@ -112,8 +112,11 @@ final class Adoption {
       runtime
           .networking()
           .adopted(task, pid == null ? 0 : pid, found.getNetworkSettings().getNetworks().keySet());
-      container.look();
-      LOG.info("container={} of an earlier life is taken over, it is {}", found.getName(), status);
+      container.poll();
+      LOG.info(
+          "container={} of a previous incarnation is taken over, it is {}",
+          found.getName(),
+          status);
       return true;
     } catch (RuntimeException failure) {
       if (EngineFailures.isNotFound(failure)) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class BackoffRetryQueue {
   private static final Logger LOG = LoggerFactory.getLogger(BackoffRetryQueue.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(10);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(10);
   private static final double JITTER = 0.2;
 
   /** Failures in a row from which on the log tells. */
@@ -189,7 +189,7 @@ final class BackoffRetryQueue {
       }
       loop.schedule(chance.jitter(pause, JITTER), () -> enqueue(this));
       Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
   }
 }

@@ -110,7 +110,7 @@ final class ContainerEnds {
     }
   }
 
-  /** Of a container that an earlier life has made. */
+  /** Of a container that a previous incarnation has made. */
   private @Nullable InspectImageResponse imageOf(InspectContainerResponse found) {
     try {
       return images.find(found.getImageId()).orElse(null);

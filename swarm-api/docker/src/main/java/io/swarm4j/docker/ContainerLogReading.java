@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ContainerLogReading implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   /** What the engine sends of one piece of a line comes at once. */
   private static final Duration SILENCE = Duration.ofMillis(200);
@@ -93,7 +93,7 @@ final class ContainerLogReading implements AutoCloseable {
   private synchronized void goOnLater() {
     next = runtime.loop().schedule(pause, this::goOn);
     Duration longer = pause.multipliedBy(2);
-    pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+    pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
   }
 
   private LogContainerCmd command(boolean follow) {

@@ -43,7 +43,7 @@ public interface ContainerNetworking {
   default void started(TaskContext task, long pid) {}
 
   /**
-   * A container of an earlier life is taken over. Does not wait for what follows from that.
+   * A container of a previous incarnation is taken over. Does not wait for what follows from that.
    *
    * @param pid its first process; 0 if it has ended
    * @param networks names of the engine's networks that it is on

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Probes of one container, which this agent carries out. Blocks. */
 final class ContainerProbes {
-  private static final int MOST_OUTPUT = 4096; // as much as Docker keeps
+  private static final int MAX_OUTPUT = 4096; // as much as Docker keeps
 
   private final DockerRuntime runtime;
   private final @Nullable TaskContext context;
@@ -115,7 +115,7 @@ final class ContainerProbes {
         EngineCommand.start(runtime.engine(), runtime.work(), id.get(), spec, streams);
     try (command) {
       int code = command.exit().toCompletableFuture().get();
-      int length = Math.min(output.size(), MOST_OUTPUT);
+      int length = Math.min(output.size(), MAX_OUTPUT);
       return new ProbeResult(
           code == 0, code, new String(output.toByteArray(), 0, length, StandardCharsets.UTF_8));
     }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ContainerRemovals {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerRemovals.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
   private static final double JITTER = 0.2;
 
   /** Refusals from which on the log tells: a few are part of life, such as a removal under way. */
@@ -144,7 +144,7 @@ final class ContainerRemovals {
       }
       next = loop.schedule(chance.jitter(pause, JITTER), this::attempt);
       Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
 
     private void hurry() {

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataPathSocket.class);
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final KernelPlane plane;
   private final Time time;
@@ -96,11 +96,11 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     try {
       enter.run();
       try (DatagramSocket socket = new DatagramSocket()) {
-        socket.setSoTimeout((int) LOOK.toMillis());
+        socket.setSoTimeout((int) POLL_INTERVAL.toMillis());
         synchronized (this) {
           in = socket;
         }
-        look(socket.getLocalPort());
+        check(socket.getLocalPort());
         open.complete(null);
         listen(socket);
       }
@@ -122,14 +122,14 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
       } catch (SocketTimeoutException quiet) {
         looked = Instant.EPOCH;
       }
-      if (Duration.between(looked, time.now()).abs().compareTo(LOOK) >= 0) {
+      if (Duration.between(looked, time.now()).abs().compareTo(POLL_INTERVAL) >= 0) {
         looked = time.now();
-        look(socket.getLocalPort());
+        check(socket.getLocalPort());
       }
     }
   }
 
-  private synchronized void look(int probes) {
+  private synchronized void check(int probes) {
     if (closed) {
       return;
     }

@@ -114,7 +114,7 @@ final class DockerContainer extends SteppedContainer {
     resume(
         status(found, List.of())
             .withPayloads(ContainerLabels.payloads(labels == null ? Map.of() : labels)));
-    look(found);
+    poll(found);
   }
 
   /** A task that never starts stays in the history, but its secrets need not. */
@@ -185,7 +185,7 @@ final class DockerContainer extends SteppedContainer {
       try {
         running.close();
       } catch (Exception ended) {
-        LOG.debug("task={} did not end its pull in good order", name, ended);
+        LOG.debug("task={} did not end its pull gracefully", name, ended);
       }
     }
   }
@@ -336,7 +336,7 @@ final class DockerContainer extends SteppedContainer {
             (sent, failure) -> {
               if (failure != null) {
                 LOG.debug("task={} gets no {}", name, signal, failure);
-                look();
+                poll();
               }
             });
   }
@@ -409,7 +409,7 @@ final class DockerContainer extends SteppedContainer {
    */
   void died(@Nullable Integer code) {
     if (code == null || code == KILLED || exclusive || !askedToEnd) {
-      look();
+      poll();
     } else if (ended.compareAndSet(false, true)) {
       runtime.cleanup().ended(task());
       hasEnded(new Exit(code, false, ""));
@@ -417,19 +417,19 @@ final class DockerContainer extends SteppedContainer {
   }
 
   /** Finds out where a container is that something may have happened to. */
-  void look() {
+  void poll() {
     if (looksAsked.getAndIncrement() == 0) {
-      lookOnce();
+      checkOnce();
     }
   }
 
   /** What is asked for meanwhile is answered by one more look. */
-  private void lookOnce() {
+  private void checkOnce() {
     int asked = looksAsked.get();
     String sought = id;
     runtime
         .looks()
-        .insist("a look at " + containerName(), this::lookNow, () -> !ended.get())
+        .insist("a look at " + containerName(), this::checkNow, () -> !ended.get())
         .whenComplete(
             (found, failure) -> {
               if (failure != null && EngineFailures.isNotFound(failure)) {
@@ -438,17 +438,17 @@ final class DockerContainer extends SteppedContainer {
                 LOG.debug("task={} cannot be looked at", name, failure);
               }
               if (looksAsked.addAndGet(-asked) > 0) {
-                lookOnce();
+                checkOnce();
               }
             });
   }
 
-  private boolean lookNow() {
-    look(runtime.onEngine().inspect(knownId()));
+  private boolean checkNow() {
+    poll(runtime.onEngine().inspect(knownId()));
     return true;
   }
 
-  private void look(InspectContainerResponse found) {
+  private void poll(InspectContainerResponse found) {
     InspectContainerResponse.ContainerState state = found.getState();
     String status = Objects.requireNonNullElse(state.getStatus(), "");
     if (status.equals("exited") || status.equals("dead")) {

@@ -51,7 +51,7 @@ public final class DockerRuntime implements Runtime {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(30);
 
   /** Signals under way at a time; as many looks and removals beside them. */
-  private static final int MOST_CALLS = 32;
+  private static final int MAX_CALLS = 32;
 
   private final String owner;
   private final EngineConnection engine;
@@ -131,7 +131,7 @@ public final class DockerRuntime implements Runtime {
 
   private BackoffRetryQueue insistent(Builder builder) {
     return new BackoffRetryQueue(
-        MOST_CALLS,
+        MAX_CALLS,
         builder.signsOfLife.multipliedBy(2),
         work,
         loop,
@@ -213,15 +213,16 @@ public final class DockerRuntime implements Runtime {
   // --- recovery ----------------------------------------------------------------------------------
 
   /**
-   * Takes over the containers of an earlier life that run, or have ended by themselves meanwhile;
-   * those that were created and not started are removed.
+   * Takes over the containers of a previous incarnation that run, or have ended by themselves
+   * meanwhile; those that were created and not started are removed.
    */
   @Override
   public CompletionStage<List<Container>> recover() {
     Adoption adoption = new Adoption(this);
     recovering = true;
     return looks
-        .insist("the search for containers of an earlier life", adoption::carryOut, () -> true)
+        .insist(
+            "the search for containers of a previous incarnation", adoption::carryOut, () -> true)
         .whenComplete((done, failure) -> recovering = false)
         .thenCompose(Adoption::result);
   }
@@ -254,7 +255,7 @@ public final class DockerRuntime implements Runtime {
         case "start" -> {} // by this runtime
         case "destroy" -> container.gone(id);
         case "die" -> container.died(EngineWatch.exitCode(event));
-        default -> container.look();
+        default -> container.poll();
       }
     }
 
@@ -283,8 +284,8 @@ public final class DockerRuntime implements Runtime {
       Optional.ofNullable(kernel()).ifPresent(KernelNetworking::networksChanged);
       Stream.of(signals, looks, removalCalls).forEach(BackoffRetryQueue::tryNow);
       removals.tryNow();
-      byId.values().forEach(DockerContainer::look);
-      guests.values().forEach(GuestContainer::look);
+      byId.values().forEach(DockerContainer::poll);
+      guests.values().forEach(GuestContainer::poll);
     }
   }
 

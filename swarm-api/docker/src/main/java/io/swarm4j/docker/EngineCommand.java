@@ -28,7 +28,7 @@ final class EngineCommand implements Interaction {
   private static final int CANNOT_RUN = 126;
   private static final int KILLED = 137;
   private static final long SETTLE_MILLIS = 20;
-  private static final int SETTLE_LOOKS = 250;
+  private static final int SETTLE_POLLS = 250;
 
   private final EngineConnection engine;
   private final BlockingWork work;
@@ -157,7 +157,7 @@ final class EngineCommand implements Interaction {
 
   /** The engine may report the end of the output before that of the command. */
   private int exitCode(String ended) throws InterruptedException {
-    for (int look = 0; look < SETTLE_LOOKS; look++) {
+    for (int look = 0; look < SETTLE_POLLS; look++) {
       InspectExecResponse state = engine.calls().inspectExecCmd(ended).exec();
       if (!Boolean.TRUE.equals(state.isRunning()) && state.getExitCodeLong() != null) {
         return state.getExitCodeLong().intValue();

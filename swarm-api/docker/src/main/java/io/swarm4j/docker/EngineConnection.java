@@ -262,7 +262,7 @@ final class EngineConnection implements AutoCloseable {
     try {
       resource.close();
     } catch (Exception failure) {
-      LOG.debug("a connection to the engine did not close in good order", failure);
+      LOG.debug("a connection to the engine did not close gracefully", failure);
     }
   }
 

@@ -98,7 +98,7 @@ final class EngineContainers {
     }
   }
 
-  /** Whether it has a socket on which an earlier life of this node listened. */
+  /** Whether it has a socket on which a previous incarnation of this node listened. */
   boolean hasDeadSocket(InspectContainerResponse found) {
     return socket != null && runs(found) && socket.isMountedBy(found);
   }

@@ -182,8 +182,8 @@ final class EngineNetworks {
   }
 
   /**
-   * An earlier life of the node may have left it, with other addresses of the node, or with other
-   * options, such as those for an older engine. Such a network is removed.
+   * A previous incarnation of the node may have left it, with other addresses of the node, or with
+   * other options, such as those for an older engine. Such a network is removed.
    */
   private boolean isThere(String name, Overlay overlay, Map<String, String> options) {
     try {

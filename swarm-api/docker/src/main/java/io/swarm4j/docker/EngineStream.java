@@ -25,7 +25,7 @@ abstract class EngineStream<T> implements ResultCallback<T> {
   /**
    * Nothing more will come; called once.
    *
-   * @param cause null if the engine has ended it in good order
+   * @param cause null if the engine has ended it gracefully
    */
   void ended(@Nullable Throwable cause) {}
 

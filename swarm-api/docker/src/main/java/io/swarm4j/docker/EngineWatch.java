@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class EngineWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineWatch.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
-  private static final Duration LONGEST_BACKOFF = Duration.ofSeconds(3);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(3);
 
   /** Events of that much time before a reconnection are told again: no clock is exact. */
   private static final Duration OVERLAP = Duration.ofSeconds(2);
@@ -265,7 +265,7 @@ final class EngineWatch implements AutoCloseable {
       next.cancel();
       next = loop.schedule(backoff, () -> work.execute(this::connect));
       Duration longer = backoff.multipliedBy(2);
-      backoff = longer.compareTo(LONGEST_BACKOFF) > 0 ? LONGEST_BACKOFF : longer;
+      backoff = longer.compareTo(MAX_BACKOFF) > 0 ? MAX_BACKOFF : longer;
     } finally {
       lock.unlock();
     }

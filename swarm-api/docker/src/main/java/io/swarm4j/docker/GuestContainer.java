@@ -48,12 +48,12 @@ final class GuestContainer implements Container {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** How long its maker may take to make it. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** How long, and how often, the first process of a container that is about to start is sought. */
-  private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration START_LOOK = Duration.ofMillis(5);
+  private static final Duration START_POLL_INTERVAL = Duration.ofMillis(5);
 
   private final TaskId task;
   private final AtomicReference<@Nullable Instant> seekUntil = new AtomicReference<>();
@@ -107,7 +107,7 @@ final class GuestContainer implements Container {
 
   @Override
   public CompletionStage<ContainerStatus> start() {
-    runtime.loop().schedule(PATIENCE, () -> runtime.work().execute(this::endIfAbsent));
+    runtime.loop().schedule(TIMEOUT, () -> runtime.work().execute(this::endIfAbsent));
     return CompletableFuture.completedFuture(
         new ContainerStatus(task.toString(), 0, null, List.of()));
   }
@@ -135,7 +135,7 @@ final class GuestContainer implements Container {
       }
     } catch (RuntimeException unknown) {
       LOG.debug("the container of task={} is looked for again", task, unknown);
-      runtime.loop().schedule(PATIENCE, () -> runtime.work().execute(this::endIfAbsent));
+      runtime.loop().schedule(TIMEOUT, () -> runtime.work().execute(this::endIfAbsent));
     }
   }
 
@@ -158,7 +158,7 @@ final class GuestContainer implements Container {
   /** The engine tells of its container, or of a copy that has the same labels. */
   void heard(String action) {
     if (List.of("start", "die", "destroy").contains(action)) {
-      runtime.work().execute(() -> look(action.equals("destroy")));
+      runtime.work().execute(() -> poll(action.equals("destroy")));
     }
   }
 
@@ -168,7 +168,7 @@ final class GuestContainer implements Container {
    */
   void expectStart() {
     String container = id;
-    Instant end = runtime.loop().now().plus(START_PATIENCE);
+    Instant end = runtime.loop().now().plus(START_TIMEOUT);
     if (container != null && seekUntil.getAndSet(end) == null) {
       runtime.work().execute(() -> seek(new StartingContainer(container)));
     }
@@ -184,16 +184,18 @@ final class GuestContainer implements Container {
         || container.processes().stream().anyMatch(pid -> kernel.starting(task, pid, asksEngine))) {
       seekUntil.set(null);
     } else {
-      runtime.loop().schedule(START_LOOK, () -> runtime.work().execute(() -> seek(container)));
+      runtime
+          .loop()
+          .schedule(START_POLL_INTERVAL, () -> runtime.work().execute(() -> seek(container)));
     }
   }
 
   /** Lets it reach services by their addresses if it runs, and ends with it if it is gone. */
-  void look() {
-    look(false);
+  void poll() {
+    poll(false);
   }
 
-  private void look(boolean wasMade) {
+  private void poll(boolean wasMade) {
     try {
       String present = container();
       if (present != null) {
@@ -383,7 +385,7 @@ final class GuestContainer implements Container {
       Objects.requireNonNull(runtime.kernel()).leaving(task);
       leave();
     } catch (RuntimeException failure) {
-      look();
+      poll();
       return refusal(500, EngineFailures.text(failure));
     }
     end("");

@@ -19,7 +19,7 @@ final class HijackedStream implements AutoCloseable {
   private static final int HEADER_BYTES = 8;
   private static final int CHUNK_BYTES = 8 * 1024;
   private static final int STDERR = 2;
-  private static final int MOST_HEAD_BYTES = 16 * 1024;
+  private static final int MAX_HEAD_BYTES = 16 * 1024;
 
   private final RawConnection connection;
   private final InputStream in;
@@ -72,14 +72,14 @@ final class HijackedStream implements AutoCloseable {
     StringBuilder head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = in.read();
-      if (next < 0 || head.length() > MOST_HEAD_BYTES) {
+      if (next < 0 || head.length() > MAX_HEAD_BYTES) {
         throw new EOFException("the engine closed the connection: " + head);
       }
       head.append((char) next);
     }
     int status = Integer.parseInt(head.substring(9, 12));
     if (status != 101 && status != 200) {
-      byte[] rest = new byte[MOST_HEAD_BYTES];
+      byte[] rest = new byte[MAX_HEAD_BYTES];
       int count = in.read(rest);
       String text = count < 0 ? "" : new String(rest, 0, count, StandardCharsets.UTF_8);
       throw new Refused("status " + status + ": " + text.strip());

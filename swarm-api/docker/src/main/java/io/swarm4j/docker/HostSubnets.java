@@ -28,7 +28,7 @@ final class HostSubnets {
   private static final int WIDEST = 8;
 
   /** A router may have a million routes. */
-  private static final int MOST = 256;
+  private static final int MAX_COUNT = 256;
 
   private static final List<Subnet> PRIVATE =
       Stream.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
@@ -56,7 +56,7 @@ final class HostSubnets {
                 Comparator.comparing((Subnet route) -> PRIVATE.stream().noneMatch(route::overlaps))
                     .thenComparing(Subnet::prefix)
                     .thenComparing(Subnet::address))
-            .limit(MOST)
+            .limit(MAX_COUNT)
             .toList();
     synchronized (this) {
       routes = kept;
@@ -69,7 +69,7 @@ final class HostSubnets {
         found.stream()
             .distinct()
             .sorted()
-            .limit(MOST)
+            .limit(MAX_COUNT)
             .map(ip -> new Subnet(ip, ip.isV4() ? 32 : 128))
             .toList();
   }

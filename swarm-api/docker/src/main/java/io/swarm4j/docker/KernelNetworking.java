@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KernelNetworking implements ContainerNetworking {
   private static final Logger LOG = LoggerFactory.getLogger(KernelNetworking.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final EngineNetworks networks;
   private final CompletableFuture<KernelNode> node;
@@ -184,7 +184,7 @@ final class KernelNetworking implements ContainerNetworking {
   /** The engine has other networks, and with them other rules in the firewall. Blocks. */
   void networksChanged() {
     node.thenAccept(KernelNode::restoreBridges);
-    synchronized (survey) { // lest an older answer replaces a newer one
+    synchronized (survey) { // so that no older answer replaces a newer one
       try {
         host.engineNetworks(
             networks.foreignSubnets(any -> true),
@@ -241,7 +241,7 @@ final class KernelNetworking implements ContainerNetworking {
     removeUnused();
   }
 
-  /** Removes the networks that an earlier life left without a container. Blocks. */
+  /** Removes the networks that a previous incarnation left without a container. Blocks. */
   synchronized void removeAbandoned() {
     unused.addAll(networks.empty());
     removeUnused();
@@ -256,14 +256,14 @@ final class KernelNetworking implements ContainerNetworking {
 
   <T> T await(CompletionStage<T> stage, String what) {
     try {
-      return stage.toCompletableFuture().get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      return stage.toCompletableFuture().get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       String obstacle = node.isDone() ? node.join().obstacle() : "";
       throw EngineFailures.startFailed(
           "the node's data plane did not provide "
               + what
               + " within "
-              + PATIENCE.toSeconds()
+              + TIMEOUT.toSeconds()
               + " s: "
               + (obstacle.isEmpty() ? "run swarm4j doctor on that node" : obstacle));
     } catch (ExecutionException failed) {

@@ -149,7 +149,7 @@ final class KernelPlaneSession {
 
   /** Removes all that was made, once the runtime has ended. */
   void leave() {
-    unfollow(); // lest what is removed is made again
+    unfollow(); // so that what is removed is not made again
     plane.remove().exceptionally(failure -> null).toCompletableFuture().join();
     plane.close();
   }

@@ -17,13 +17,13 @@ import java.util.regex.Pattern;
  * line end and, with the log driver {@code local}, not even that one.
  */
 final class LogPieces {
-  private static final int LONGEST_PIECE = 16 * 1024;
-  private static final int LONGEST_TIME = 40;
+  private static final int MAX_PIECE = 16 * 1024;
+  private static final int MAX_TIME = 40;
   private static final Pattern TIME =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z ");
 
   private final LineSplitter splitter;
-  private final ByteArrayOutputStream time = new ByteArrayOutputStream(LONGEST_TIME);
+  private final ByteArrayOutputStream time = new ByteArrayOutputStream(MAX_TIME);
   private final ByteArrayOutputStream piece = new ByteArrayOutputStream();
   private Instant at = Instant.EPOCH;
   private boolean timed;
@@ -47,7 +47,7 @@ final class LogPieces {
 
   private int addToTime(byte[] bytes, int from) {
     byte next = bytes[from];
-    if (next != ' ' && next != '\n' && time.size() < LONGEST_TIME) {
+    if (next != ' ' && next != '\n' && time.size() < MAX_TIME) {
       time.write(next);
       return from + 1;
     }
@@ -70,7 +70,7 @@ final class LogPieces {
   }
 
   private int addToLine(byte[] bytes, int from) {
-    int limit = Math.min(bytes.length, from + LONGEST_PIECE - piece.size());
+    int limit = Math.min(bytes.length, from + MAX_PIECE - piece.size());
     int end = from;
     while (end < limit && bytes[end] != '\n') {
       end++;
@@ -80,7 +80,7 @@ final class LogPieces {
       endPiece(true);
       return end + 1;
     }
-    if (piece.size() >= LONGEST_PIECE) {
+    if (piece.size() >= MAX_PIECE) {
       endPiece(false);
     }
     return end;

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class RetryingCalls {
   private static final Logger LOG = LoggerFactory.getLogger(RetryingCalls.class);
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+  private static final Duration MAX_WAIT = Duration.ofSeconds(5);
   private static final double JITTER = 0.2;
 
   /** Failures in a row from which on the log tells. */
@@ -81,8 +81,8 @@ final class RetryingCalls {
         LOG.debug("the engine gave no answer, the call is repeated", failure);
       }
       watch.pause(jittered(pause));
-      pause = pause.compareTo(LONGEST_WAIT) < 0 ? pause.multipliedBy(2) : LONGEST_WAIT;
-      watch.awaitReach(LONGEST_WAIT);
+      pause = pause.compareTo(MAX_WAIT) < 0 ? pause.multipliedBy(2) : MAX_WAIT;
+      watch.awaitReach(MAX_WAIT);
     }
   }
 }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class SwarmSocket implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmSocket.class);
   private static final String NAME = "docker.sock";
-  private static final int PATIENCE_SECONDS = 30;
+  private static final int TIMEOUT_SECONDS = 30;
 
   private final Path ofEngine;
   private final Path folder;
@@ -116,7 +116,7 @@ public final class SwarmSocket implements AutoCloseable {
 
   private void awaitServed() {
     try {
-      if (served.await(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (served.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         return;
       }
     } catch (InterruptedException stop) {
@@ -126,7 +126,7 @@ public final class SwarmSocket implements AutoCloseable {
     throw EngineFailures.startFailed(text);
   }
 
-  /** Whether a container has it; one of an earlier life of the node then has a dead one. */
+  /** Whether a container has it; one of a previous incarnation of the node then has a dead one. */
   boolean isMountedBy(InspectContainerResponse container) {
     return container.getMounts() != null
         && container.getMounts().stream()

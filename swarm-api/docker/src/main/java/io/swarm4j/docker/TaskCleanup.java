@@ -23,7 +23,7 @@ record TaskCleanup(TaskFiles files, ContainerNetworking networking) {
     step("the networks of task " + task, () -> networking.detach(task));
   }
 
-  /** Removes what earlier lives of the node left of all tasks but these. */
+  /** Removes what previous incarnations of the node left of all tasks but these. */
   void keepOnly(Set<TaskId> tasks) {
     step("the files of earlier tasks", () -> files.deleteAllBut(tasks));
     if (networking instanceof KernelNetworking kernel) {

@@ -40,7 +40,10 @@ final class TaskFiles {
   /** Where the engine keeps the containers; null if this process does not see that. */
   private final @Nullable Path containers;
 
-  /** Tasks of earlier lives with files below another root, such as the one that 0.2.0 shares. */
+  /**
+   * Tasks of previous incarnations with files below another root, such as the one that 0.2.0
+   * shares.
+   */
   private final Map<TaskId, Path> elsewhere = new ConcurrentHashMap<>();
 
   private boolean claimed; // guarded by this
@@ -54,7 +57,7 @@ final class TaskFiles {
             : null;
   }
 
-  /** Notes where a container of an earlier life has its files. */
+  /** Notes where a container of a previous incarnation has its files. */
   void found(TaskId task, List<String> mountSources) {
     Pattern own =
         Pattern.compile(MemoryFolder.MEMORY + "/swarm4j-" + PURPOSE + "-[-0-9a-f]+/" + task + "/");

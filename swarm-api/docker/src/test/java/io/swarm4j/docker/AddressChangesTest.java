@@ -35,7 +35,7 @@ class AddressChangesTest {
     assertThat(listingsIn(3)).isOne();
     Files.writeString(tables.resolve("if_inet6"), "fd00");
     assertThat(listingsIn(1)).isOne();
-    assertThat(listingsIn(AddressChanges.MOST_SKIPPED)).isZero();
+    assertThat(listingsIn(AddressChanges.MAX_SKIPPED)).isZero();
     assertThat(listingsIn(1)).isOne();
   }
 

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class BackoffRetryQueueTest {
-  private static final int MOST = 3;
+  private static final int MAX_COUNT = 3;
 
   private final VirtualTime time = new VirtualTime(1);
   private final Loop loop = time.newLoop("runtime");
@@ -26,7 +26,7 @@ class BackoffRetryQueueTest {
   private boolean wanted = true;
   private final BackoffRetryQueue calls =
       new BackoffRetryQueue(
-          MOST, Duration.ofSeconds(10), threads::add, loop, time.newChance(), () -> inReach);
+          MAX_COUNT, Duration.ofSeconds(10), threads::add, loop, time.newChance(), () -> inReach);
 
   private CompletableFuture<String> signal(String container) {
     CompletableFuture<String> answer =
@@ -68,11 +68,11 @@ class BackoffRetryQueueTest {
       all.add(signal("web." + i));
     }
     time.advance(Duration.ofHours(1));
-    assertThat(threads).hasSize(MOST);
+    assertThat(threads).hasSize(MAX_COUNT);
 
     threads.remove().run();
     time.settle();
-    assertThat(threads).hasSize(MOST);
+    assertThat(threads).hasSize(MAX_COUNT);
     work();
 
     assertThat(all).allMatch(CompletableFuture::isDone);
@@ -80,7 +80,7 @@ class BackoffRetryQueueTest {
 
   @Test
   void aCallThatWaitsForItsNextAttemptHoldsNoThread() {
-    for (int i = 0; i < MOST; i++) {
+    for (int i = 0; i < MAX_COUNT; i++) {
       signal("web." + i);
     }
     work();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("integration")
 @Timeout(240)
 class EngineOutageTest {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(1, "--live-restore");
 
@@ -49,7 +49,7 @@ class EngineOutageTest {
   }
 
   private static void awaitThat(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + TIMEOUT_NANOS;
     while (!condition.getAsBoolean() && System.nanoTime() < end) {
       new CountDownLatch(1).await(50, TimeUnit.MILLISECONDS);
     }

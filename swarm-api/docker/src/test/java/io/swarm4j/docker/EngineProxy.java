@@ -47,7 +47,7 @@ final class EngineProxy implements AutoCloseable {
     /** The answer breaks off as soon as so many bytes of it have come through. */
     record CutAfter(int bytes) implements Fate {}
 
-    /** The answer ends in good order before it has begun. */
+    /** The answer ends gracefully before it has begun. */
     record Empty() implements Fate {}
 
     /** The engine says that it failed. */

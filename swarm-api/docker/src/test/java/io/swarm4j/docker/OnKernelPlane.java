@@ -42,8 +42,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 abstract class OnKernelPlane {
   @RegisterExtension static final DockerHosts HOSTS = DockerHosts.own(3);
 
-  private static final int MOST_ROUNDS = 60;
-  private static final int MOST_FAILURES = 10;
+  private static final int MAX_ROUNDS = 60;
+  private static final int MAX_FAILURES = 10;
   static final Duration LONG = Duration.ofSeconds(120);
   static final List<String> NAMES = List.of("m1", "w1", "w2");
   static final String NAME_PAGE =
@@ -190,7 +190,7 @@ abstract class OnKernelPlane {
     List<String> failures = new ArrayList<>();
     Instant end = Instant.now().plusSeconds(120); // the evidence is lost if the test times out
     for (int i = 0;
-        i < MOST_ROUNDS && failures.size() < MOST_FAILURES && Instant.now().isBefore(end);
+        i < MAX_ROUNDS && failures.size() < MAX_FAILURES && Instant.now().isBefore(end);
         i++) {
       try {
         String said = question.get();

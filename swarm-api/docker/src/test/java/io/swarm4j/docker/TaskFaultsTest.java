@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 class TaskFaultsTest {
   private static final String OWNER = "task-faults-test";
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   /** Waits longer from the second failure on. */
   private static final RestartPolicy QUICK =
@@ -101,12 +101,12 @@ class TaskFaultsTest {
         ALL.forEach(broken -> swarm.services().create(broken.spec()));
 
         for (Broken broken : ALL) {
-          assertThat(swarm.await(broken::isToldIn, PATIENCE))
+          assertThat(swarm.await(broken::isToldIn, TIMEOUT))
               .as(() -> broken + ": " + swarm.view().tasks())
               .isTrue();
         }
         ALL.forEach(broken -> swarm.services().remove(broken.name()));
-        assertThat(swarm.await(view -> view.taskCount() == 0, PATIENCE)).isTrue();
+        assertThat(swarm.await(view -> view.taskCount() == 0, TIMEOUT)).isTrue();
       }
       assertThat(host.docker("ps", "-aq", "--filter", "label=io.swarm4j.owner=" + OWNER)).isEmpty();
     }

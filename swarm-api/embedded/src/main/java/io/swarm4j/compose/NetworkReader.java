@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads a network of the top-level section {@code networks}. */
 final class NetworkReader {
   private static final String ENCRYPTED = "encrypted";
-  private static final int MOST_SUBNETS = 64;
+  private static final int MAX_SUBNETS = 64;
   static final Vocabulary IPAM_CONFIG =
       Vocabulary.of("subnet", "gateway", "ip_range", "aux_addresses");
   static final Vocabulary IPAM =
@@ -70,8 +70,8 @@ final class NetworkReader {
   private static List<Placed<NetworkSpec.IpPool>> pools(ComposeFields ipam) {
     List<Placed<NetworkSpec.IpPool>> pools = new ArrayList<>();
     List<Value> items = ipam.list("config");
-    if (items.size() > MOST_SUBNETS) {
-      ipam.at("config").fault(Code.INVALID, "", "has more than " + MOST_SUBNETS + " subnets");
+    if (items.size() > MAX_SUBNETS) {
+      ipam.at("config").fault(Code.INVALID, "", "has more than " + MAX_SUBNETS + " subnets");
       return pools;
     }
     for (Value item : items) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
  * <p>All methods throw {@link IllegalArgumentException} with what would have been accepted.
  */
 final class Quantities {
-  private static final int LONGEST = 40; // keeps decimal arithmetic on short numbers
+  private static final int MAX_LENGTH = 40; // keeps decimal arithmetic on short numbers
   private static final Pattern STEP =
       Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
   private static final Pattern BYTES =
@@ -33,7 +33,7 @@ final class Quantities {
     BigDecimal nanos = BigDecimal.ZERO;
     Matcher step = STEP.matcher(text);
     int at = 0;
-    while (at < text.length() && text.length() <= LONGEST) {
+    while (at < text.length() && text.length() <= MAX_LENGTH) {
       if (!step.find(at) || step.start() != at) {
         break;
       }
@@ -45,7 +45,7 @@ final class Quantities {
     boolean bare = DECIMAL.matcher(text).matches();
     require(
         at == text.length() && at > 0,
-        bare && text.length() <= LONGEST
+        bare && text.length() <= MAX_LENGTH
             ? "has no unit; write " + text + "s for seconds"
             : "is not a duration; write one such as 5s, 1m30s, 100ms or 1h");
     require(
@@ -69,7 +69,7 @@ final class Quantities {
   static long bytes(String text) {
     Matcher match = BYTES.matcher(text);
     require(
-        text.length() <= LONGEST && match.matches(),
+        text.length() <= MAX_LENGTH && match.matches(),
         "is not a size; write bytes, or a size such as 512k, 50M or 1gb");
     String unit = match.group(2);
     int power = unit == null ? 0 : BYTE_UNITS.indexOf(unit.toLowerCase(Locale.ROOT)) + 1;
@@ -86,7 +86,7 @@ final class Quantities {
       return 0;
     }
     require(
-        text.length() <= LONGEST && DECIMAL.matcher(text).matches(),
+        text.length() <= MAX_LENGTH && DECIMAL.matcher(text).matches(),
         "is not a number of CPUs; write one such as 0.5 or 2");
     BigDecimal nanos = new BigDecimal(text).movePointRight(9).stripTrailingZeros();
     require(nanos.scale() <= 0, "is too precise; CPUs have at most 9 decimals");

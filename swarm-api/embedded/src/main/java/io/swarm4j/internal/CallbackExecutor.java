@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
-  private static final Duration PATIENCE = Duration.ofMillis(5);
+  private static final Duration TIMEOUT = Duration.ofMillis(5);
 
   /** Threads that give out what is left when the swarm is closed. */
   private static final int LAST_THREADS = 16;
@@ -114,10 +114,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   private void watch(BlockingWork work, long seen) {
-    loop.schedule(PATIENCE, () -> look(work, seen));
+    loop.schedule(TIMEOUT, () -> check(work, seen));
   }
 
-  private synchronized void look(BlockingWork work, long seen) {
+  private synchronized void check(BlockingWork work, long seen) {
     watched = !waiting.isEmpty() && !closed;
     if (watched) {
       if (taken == seen) {

@@ -32,7 +32,7 @@ public final class Closeables implements AutoCloseable {
         resource.close();
       }
     } catch (Exception failed) {
-      LOG.warn("{} could not be closed in good order", resource, failed);
+      LOG.warn("{} could not be closed gracefully", resource, failed);
     }
   }
 }

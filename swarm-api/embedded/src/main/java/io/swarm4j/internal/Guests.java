@@ -1,6 +1,6 @@
 package io.swarm4j.internal;
 
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.ContainerSpec.DnsConfig;
 import io.swarm4j.model.EndpointSpec;
 import io.swarm4j.model.GuestServices;
@@ -134,7 +134,7 @@ public final class Guests {
       return new Place(null, List.of());
     }
     ServiceSpec spec = service(tx, "guest-" + id, node, guest);
-    new Admission(tx, container -> List.of(), List.of()).newService(spec);
+    new SpecValidator(tx, container -> List.of(), List.of()).newService(spec);
     tx.put(Service.create(id, spec));
     return new Place(id, networks);
   }

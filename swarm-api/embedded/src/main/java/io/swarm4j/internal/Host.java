@@ -3,8 +3,8 @@ package io.swarm4j.internal;
 import io.swarm4j.ImageResolver;
 import io.swarm4j.PortProblem;
 import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.AdmissionChain;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.api.OptimisticUpdates;
 import io.swarm4j.internal.api.TaskAccess;
 import io.swarm4j.internal.api.UpdateCall;
@@ -43,7 +43,7 @@ public final class Host implements AutoCloseable {
 
   public static final String CLOSED = "the swarm is closed";
 
-  private final EngineOptions options;
+  private final SwarmOptions options;
   private final Waiting waiting;
   private final TaskAccess taskAccess;
   private final Watches watches;
@@ -67,7 +67,7 @@ public final class Host implements AutoCloseable {
 
   /** Runs its own watchers and timers on {@code watchLoop}, which it does not close. */
   public Host(
-      EngineOptions options,
+      SwarmOptions options,
       Loop watchLoop,
       StateAccess state,
       NodeAccess nodes,
@@ -238,13 +238,13 @@ public final class Host implements AutoCloseable {
   }
 
   /** Decides on services that are created or changed one at a time. */
-  public Admission admission(State state) {
+  public SpecValidator admission(State state) {
     return admission(state, List.of());
   }
 
   /** Decides on services that are created or changed together. */
-  public Admission admission(State state, Collection<ServiceSpec> together) {
-    return new Admission(state, spec -> nodes.unanswerable(state, spec), together)
+  public SpecValidator admission(State state, Collection<ServiceSpec> together) {
+    return new SpecValidator(state, spec -> nodes.unanswerable(state, spec), together)
         .knowing(options.placement().volumes());
   }
 
@@ -273,7 +273,7 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Ends all that the host has started; tasks in good order.
+   * Ends all that the host has started; tasks gracefully.
    *
    * @param limit longest grace period of a task
    */
@@ -296,7 +296,7 @@ public final class Host implements AutoCloseable {
     close(CLOSE_LIMIT);
   }
 
-  public EngineOptions options() {
+  public SwarmOptions options() {
     return options;
   }
 

@@ -40,8 +40,8 @@ public interface NodeAccess {
   }
 
   /**
-   * Starts a node and lets it join; a node of that name that an earlier life of the swarm had keeps
-   * its identity.
+   * Starts a node and lets it join; a node of that name that a previous incarnation of the swarm
+   * had keeps its identity.
    */
   default CompletionStage<NodeId> startNode(NodeOptions node) {
     return CompletableFuture.failedFuture(

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /** Resolves tags with the logins with which nodes pull them. */
 public final class ServiceLogins {
   /** Registries lock a user out after many wrong passwords. */
-  private static final int MOST_LOGINS = 3;
+  private static final int MAX_LOGINS = 3;
 
   private ServiceLogins() {}
 
@@ -29,7 +29,7 @@ public final class ServiceLogins {
         .map(Payload::bytes)
         .map(Base64.getUrlEncoder()::encodeToString)
         .distinct()
-        .limit(MOST_LOGINS)
+        .limit(MAX_LOGINS)
         .toList();
   }
 

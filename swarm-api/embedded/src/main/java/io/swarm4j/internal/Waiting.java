@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Awaits futures: by blocking in real time, by advancing the clock in virtual time. */
 public record Waiting(Time time) {
-  private static final Duration LONGEST = Duration.ofMinutes(1);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
   /** The value of a stage that the engine itself completes soon. */
   public <T> T join(CompletionStage<T> stage) {
-    return join(stage, LONGEST);
+    return join(stage, MAX_DURATION);
   }
 
   /**

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.formation.internal.MemberList;
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.formation.internal.Standing.Phase;
 import io.swarm4j.internal.SimulatedEngine;
 import io.swarm4j.model.ClusterSpec;
@@ -195,7 +195,7 @@ class ClusterFormationTest {
         cluster.submit(
             tx ->
                 Optional.ofNullable(
-                    Seats.claim(
+                    MemberReplacement.claim(
                         tx,
                         MemberList.named("app", 3),
                         address,

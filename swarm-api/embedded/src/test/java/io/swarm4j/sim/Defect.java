@@ -344,7 +344,7 @@ enum Defect {
   },
 
   /** A slot's next task waits a minute for the one before, however long that may take to end. */
-  LOSES_PATIENCE_WITH_A_SLOW_STOP(Scenarios.operations(), 38) {
+  TIMES_OUT_ON_A_SLOW_STOP(Scenarios.operations(), 38) {
     @Override
     List<Reconciler> more() {
       return List.of(new Impatience());
@@ -396,15 +396,15 @@ enum Defect {
   },
 
   /** The last status of a task counts though its node is not connected. */
-  TRUSTS_A_DISCONNECTED_NODE(Claims.AWAIT) {
+  TRUSTS_A_DISCONNECTED_NODE(ConvergenceInvariants.AWAIT) {
     @Override
     boolean isConverged(SimulatedParts sound, View view, Service service, Instant now) {
       return allTasks(view, service, task -> task.status().isServing() && isOld(task, now));
     }
   },
 
-  /** What ran in an earlier life of a node counts once the node is back. */
-  TRUSTS_AN_EARLIER_LIFE(Claims.AWAIT) {
+  /** What ran in a previous incarnation of a node counts once the node is back. */
+  TRUSTS_AN_EARLIER_LIFE(ConvergenceInvariants.AWAIT) {
     @Override
     ToManager message(ToManager message) {
       return message instanceof ToManager.Register hello
@@ -424,7 +424,7 @@ enum Defect {
   },
 
   /** A task counts before it listens. */
-  TRUSTS_A_CLOSED_PORT(Claims.AWAIT) {
+  TRUSTS_A_CLOSED_PORT(ConvergenceInvariants.AWAIT) {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler((task, tx) -> listening(task, TaskState.RUNNING)));
@@ -440,7 +440,7 @@ enum Defect {
   },
 
   /** An update is completed by tasks that wait for a node. */
-  COMPLETES_AN_UPDATE_WITHOUT_A_TASK(Claims.UPDATE) {
+  COMPLETES_AN_UPDATE_WITHOUT_A_TASK(ConvergenceInvariants.UPDATE) {
     @Override
     Reconciler sabotage(Reconciler component) {
       return component instanceof Updater
@@ -450,7 +450,7 @@ enum Defect {
   },
 
   /** With start-first, the old task ends as soon as the new one has started. */
-  ENDS_THE_OLD_TASK_TOO_EARLY(Claims.HANDOVER) {
+  ENDS_THE_OLD_TASK_TOO_EARLY(ConvergenceInvariants.HANDOVER) {
     @Override
     List<Reconciler> more() {
       return List.of(new Meddler((task, tx) -> listening(task, TaskState.STARTING)));
@@ -458,7 +458,7 @@ enum Defect {
   },
 
   /** A global service leaves its old nodes before it runs on the new ones. */
-  MOVES_A_GLOBAL_SERVICE_AT_ONCE(Claims.HANDOVER) {
+  MOVES_A_GLOBAL_SERVICE_AT_ONCE(ConvergenceInvariants.HANDOVER) {
     @Override
     Reconciler sabotage(Reconciler component) {
       return component instanceof ServiceOrchestrator

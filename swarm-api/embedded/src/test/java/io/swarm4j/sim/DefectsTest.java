@@ -12,14 +12,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The simulator finds what is built into the engine on purpose, and shows it briefly. */
 @Tag("slow")
 class DefectsTest {
-  private static final long MOST_SEEDS = 1_000;
+  private static final long MAX_SEEDS = 1_000;
 
   @ParameterizedTest
   @EnumSource(Defect.class)
   void aMistakeIsFoundWithinAThousandSeeds(Defect defect) {
     Simulation simulation = new Simulation(defect.engine(), defect.scenario());
     Set<String> others = new TreeSet<>();
-    for (long i = 0; i < MOST_SEEDS; i++) {
+    for (long i = 0; i < MAX_SEEDS; i++) {
       InvariantViolation found = simulation.run(defect.firstSeed() + i).violation();
       if (found != null && found.invariant().contains(defect.rule())) {
         return;
@@ -27,7 +27,7 @@ class DefectsTest {
         others.add(found.invariant());
       }
     }
-    throw new AssertionError(defect + " was not found in " + MOST_SEEDS + " seeds, only " + others);
+    throw new AssertionError(defect + " was not found in " + MAX_SEEDS + " seeds, only " + others);
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** A component that lets each task run which has waited for its predecessor for a minute. */
 final class Impatience implements Reconciler {
-  private static final Duration PATIENCE = Duration.ofSeconds(61);
+  private static final Duration TIMEOUT = Duration.ofSeconds(61);
 
   private Control control;
 
@@ -26,7 +26,7 @@ final class Impatience implements Reconciler {
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.before() == null && change.after() instanceof Task task && waits(task)) {
-        control.after(PATIENCE, later -> letGo(later, task.id()));
+        control.after(TIMEOUT, later -> letGo(later, task.id()));
       }
     }
   }

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /** What the page shows of the history. */
 final class HistoryJson {
-  private static final int MOST_SINGLE = 3;
+  private static final int MAX_SINGLE = 3;
 
   /** Of a task, the steps on the way to these are told only where it is opened. */
   private static final Set<String> ARRIVALS =
@@ -86,7 +86,7 @@ final class HistoryJson {
         }
       }
       for (List<HistoryEntry> same : alike.values()) {
-        if (same.size() > MOST_SINGLE) {
+        if (same.size() > MAX_SINGLE) {
           list.add(entry(same.get(0)).put("count", same.size()));
         } else {
           same.forEach(each -> list.add(entry(each)));

@@ -25,9 +25,9 @@ import java.util.function.Supplier;
  * own, and one request waits for the other. Thread-safe.
  */
 final class HistoryReader implements AutoCloseable {
-  private static final int MOST_EVENTS = 150;
-  private static final int MOST_MARKS = 300;
-  private static final int MOST_OF_ONE = 500;
+  private static final int MAX_EVENTS = 150;
+  private static final int MAX_MARKS = 300;
+  private static final int MAX_OF_ONE = 500;
 
   /** Nearly always enough for a list of events, and a small part of the history. */
   private static final Duration RECENT = Duration.ofMinutes(10);
@@ -85,11 +85,11 @@ final class HistoryReader implements AutoCloseable {
     revision = last.revision();
     reached = last.at();
     news.stream().filter(HistoryJson::isMark).forEach(marks::addLast);
-    while (marks.size() > MOST_MARKS) {
+    while (marks.size() > MAX_MARKS) {
       marks.removeFirst();
     }
-    List<ObjectNode> newest = HistoryJson.newest(news, MOST_EVENTS);
-    newest.addAll(events.subList(0, Math.min(events.size(), MOST_EVENTS - newest.size())));
+    List<ObjectNode> newest = HistoryJson.newest(news, MAX_EVENTS);
+    newest.addAll(events.subList(0, Math.min(events.size(), MAX_EVENTS - newest.size())));
     events = newest;
   }
 
@@ -99,9 +99,9 @@ final class HistoryReader implements AutoCloseable {
         () -> {
           History history = swarm.knownHistory();
           List<ObjectNode> found =
-              HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MOST_EVENTS);
-          if (found.size() < MOST_EVENTS) {
-            found = HistoryJson.newest(history.during(Instant.EPOCH, upTo), MOST_EVENTS);
+              HistoryJson.newest(history.during(upTo.minus(RECENT), upTo), MAX_EVENTS);
+          if (found.size() < MAX_EVENTS) {
+            found = HistoryJson.newest(history.during(Instant.EPOCH, upTo), MAX_EVENTS);
           }
           return Dashboard.data(Json.array().addAll(found));
         });
@@ -112,7 +112,7 @@ final class HistoryReader implements AutoCloseable {
     return answer(
         () -> {
           List<HistoryEntry> all = swarm.knownHistory().of(id);
-          List<HistoryEntry> last = all.subList(Math.max(0, all.size() - MOST_OF_ONE), all.size());
+          List<HistoryEntry> last = all.subList(Math.max(0, all.size() - MAX_OF_ONE), all.size());
           return Dashboard.data(Json.list(last, HistoryJson::entry));
         });
   }

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** Which rules decide where a task goes and, while it waits for a node, what is in the way. */
 final class PlacementFacts {
-  private static final int MOST_NODES = 5;
+  private static final int MAX_NODES = 5;
   private static final String PREFIX = "swarm4j.placement.";
 
   private PlacementFacts() {}
@@ -44,7 +44,7 @@ final class PlacementFacts {
     why.verdicts().stream()
         .filter(Verdict.Refused.class::isInstance)
         .map(Verdict.Refused.class::cast)
-        .limit(MOST_NODES)
+        .limit(MAX_NODES)
         .forEach(
             refused ->
                 facts.put(

@@ -12,7 +12,7 @@ import io.swarm4j.model.ScopeRole;
  * @param role what it may do there
  */
 public record Caller(String name, String scope, ScopeRole role) {
-  private static final int LONGEST = 128;
+  private static final int MAX_LENGTH = 128;
 
   public Caller {
     Check.of("Caller")
@@ -23,11 +23,11 @@ public record Caller(String name, String scope, ScopeRole role) {
     Check.of("Caller")
         .that(
             !name.isBlank()
-                && name.length() <= LONGEST
+                && name.length() <= MAX_LENGTH
                 && name.chars().noneMatch(Character::isISOControl),
             "name",
             name,
-            "1 to " + LONGEST + " characters without line breaks")
+            "1 to " + MAX_LENGTH + " characters without line breaks")
         .orThrow();
   }
 }

@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class ClientCertificates {
-  private static final Duration LONGEST = Duration.ofDays(3650);
-  private static final int SHORTEST_FINGERPRINT = 12;
+  private static final Duration MAX_DURATION = Duration.ofDays(3650);
+  private static final int MIN_FINGERPRINT = 12;
 
   private final Host host;
 
@@ -68,10 +68,10 @@ public final class ClientCertificates {
   public Issued issue(Caller caller, Duration life) {
     Check.of("certificate")
         .that(
-            life.toSeconds() >= 1 && life.compareTo(LONGEST) <= 0,
+            life.toSeconds() >= 1 && life.compareTo(MAX_DURATION) <= 0,
             "life",
             life,
-            "from one second to " + LONGEST.toDays() + " days")
+            "from one second to " + MAX_DURATION.toDays() + " days")
         .orThrow();
     Scope scope = scope(host.view(), caller.scope());
     ApiAuthority authority = new ApiAuthority(authority(), host.options().time());
@@ -154,7 +154,7 @@ public final class ClientCertificates {
 
   private static boolean isMeant(ClientCertificate certificate, String which) {
     return certificate.name().equals(which)
-        || (which.length() >= SHORTEST_FINGERPRINT && certificate.fingerprint().startsWith(which));
+        || (which.length() >= MIN_FINGERPRINT && certificate.fingerprint().startsWith(which));
   }
 
   private static @Nullable Scope scope(State state, String reference) {

@@ -11,7 +11,7 @@ import { drawTime, followTime } from './time.js';
 import { plural, runs } from './words.js';
 
 const WARNINGS_MILLIS = 5000;
-const MOST_PAUSE = 1000;
+const MAX_PAUSE = 1000;
 
 let live;
 let whole = false;
@@ -42,7 +42,7 @@ function draw() {
   drawServices(swarm, changed, filter);
   drawPanel(swarm, changed);
   drawSummary(swarm);
-  pause = Math.min(MOST_PAUSE, 3 * (performance.now() - begin)); // leaves time for clicks
+  pause = Math.min(MAX_PAUSE, 3 * (performance.now() - begin)); // leaves time for clicks
 }
 
 function plan() {

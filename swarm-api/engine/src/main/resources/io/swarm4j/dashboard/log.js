@@ -3,7 +3,7 @@
 import { el, make, setText } from './dom.js';
 import { clock } from './words.js';
 
-const MOST_LINES = 1000;
+const MAX_LINES = 1000;
 const TERMINAL_CODES = /\x1b\[[0-9;?]*[A-Za-z]/g;
 
 let stream = null;
@@ -19,7 +19,7 @@ function add(item) {
   const list = el('output');
   const atEnd = list.scrollHeight - list.scrollTop - list.clientHeight < 30;
   list.append(item);
-  if (list.children.length > MOST_LINES) list.firstElementChild.remove();
+  if (list.children.length > MAX_LINES) list.firstElementChild.remove();
   if (atEnd) list.scrollTop = list.scrollHeight;
 }
 

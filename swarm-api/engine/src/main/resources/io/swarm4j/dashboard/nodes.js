@@ -2,10 +2,10 @@
 
 import { el, make, setData, setText, sync } from './dom.js';
 import { byName, hasEnded, isWanted, plural, runs } from './words.js';
-import { MOST_LARGE, drawTiles } from './tasks.js';
+import { MAX_LARGE, drawTiles } from './tasks.js';
 
-const MOST_TILES = 240;
-const MOST_MILLIS = 50;
+const MAX_TILES = 240;
+const MAX_MILLIS = 50;
 const RESOURCES = [['cpus', 'CPUs', 1], ['memory', 'GiB', 2 ** 30]];
 
 let inSight = new Set();
@@ -73,19 +73,19 @@ function draw(item, node, swarm, filter) {
       .map(([key, value]) => key + '=' + value)].join(' · '));
   drawReserved(reserved, node, all);
   tiles.setAttribute('aria-label', 'Tasks on ' + node.name);
-  drawTiles(tiles, tasks.slice(0, MOST_TILES), swarm);
-  setText(more, tasks.length > MOST_TILES ? plural(tasks.length - MOST_TILES, 'more task') : '');
+  drawTiles(tiles, tasks.slice(0, MAX_TILES), swarm);
+  setText(more, tasks.length > MAX_TILES ? plural(tasks.length - MAX_TILES, 'more task') : '');
 }
 
 // A column that is still to be drawn takes about the room that it will need, so that few are in sight.
 function reserveRoom(item, count) {
-  item.style.minHeight = 60 + (count > MOST_LARGE ? Math.ceil(count / 7) * 26 : count * 45) + 'px';
+  item.style.minHeight = 60 + (count > MAX_LARGE ? Math.ceil(count / 7) * 26 : count * 45) + 'px';
 }
 
 export function drawNodes(swarm, touched, filter) {
   const nodes = [...swarm.nodes.values()].sort((a, b) =>
     a.role === b.role ? byName(a, b) : a.role === 'manager' ? -1 : 1);
-  const end = performance.now() + MOST_MILLIS;
+  const end = performance.now() + MAX_MILLIS;
   let later = false;
   sync(el('nodes'), nodes, node => node.id, create, (item, node) => {
     item.hidden = !filter.hasNode(swarm, node);
@@ -98,7 +98,7 @@ export function drawNodes(swarm, touched, filter) {
       item.stale = false;
       item.style.minHeight = '';
     } else if (due || !item.isConnected) {
-      reserveRoom(item, filter.isEmpty ? Math.min(swarm.tasksOn(node.id).length, MOST_TILES) : 0);
+      reserveRoom(item, filter.isEmpty ? Math.min(swarm.tasksOn(node.id).length, MAX_TILES) : 0);
       later ||= due;
     }
   });
@@ -107,5 +107,5 @@ export function drawNodes(swarm, touched, filter) {
   if (touched && !touched.has('')) return;
   const waiting = swarm.tasksOn('').filter(isWanted).filter(task => filter.hasTask(swarm, task));
   el('waiting-section').hidden = waiting.length === 0;
-  drawTiles(el('waiting'), waiting.sort(byName).slice(0, MOST_TILES), swarm);
+  drawTiles(el('waiting'), waiting.sort(byName).slice(0, MAX_TILES), swarm);
 }

@@ -10,7 +10,7 @@ import { SUBJECTS } from './subjects.js';
 import { followUsage, stopUsage, usageFacts } from './usage.js';
 import { shortName } from './words.js';
 
-const MOST_TASKS = 500;
+const MAX_TASKS = 500;
 const PAUSE_MILLIS = 500;
 const panel = el('panel');
 
@@ -64,8 +64,8 @@ function draw() {
   drawRollout(swarm, shown.service);
   el('panel-tasks-section').hidden = shown.tasks.length === 0;
   setText(el('panel-tasks-title'), shown.tasksTitle +
-    (shown.tasks.length > MOST_TASKS ? ', the first ' + MOST_TASKS + ' of ' + shown.tasks.length : ''));
-  drawTiles(el('panel-tasks'), shown.tasks.slice(0, MOST_TASKS), swarm, subject.kind !== 'node');
+    (shown.tasks.length > MAX_TASKS ? ', the first ' + MAX_TASKS + ' of ' + shown.tasks.length : ''));
+  drawTiles(el('panel-tasks'), shown.tasks.slice(0, MAX_TASKS), swarm, subject.kind !== 'node');
   drawTimeline(details.steps || []);
   el('output-section').hidden = subject.kind !== 'task' || !details.facts;
 }

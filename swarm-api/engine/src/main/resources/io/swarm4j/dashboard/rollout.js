@@ -4,7 +4,7 @@ import { el, make, setData, setText, sync } from './dom.js';
 import { SYMBOL, byName, clock, describe, span, tone } from './words.js';
 import { account, isMoving, updateText } from './services.js';
 
-const MOST_SLOTS = 400;
+const MAX_SLOTS = 400;
 
 // The task of each slot that tells how far it is: one of the new version, if there is one.
 function perSlot(tasks, version) {
@@ -39,7 +39,7 @@ export function drawRollout(swarm, service) {
   const canaries = new Set((service.canaries || []).map(String));
   const slots = moving || service.update === 'held' || current < wanted ? perSlot(alive, service.version) : [];
   const named = slots.map(task => ({ task, name: slotName(task, service, swarm) })).sort(byName);
-  sync(el('rollout-slots'), named.slice(0, MOST_SLOTS), slot => slot.task.name,
+  sync(el('rollout-slots'), named.slice(0, MAX_SLOTS), slot => slot.task.name,
     () => { const item = make('li'); item.append(make('a')); return item; },
     (item, { task, name }) => {
       const isNew = task.version === service.version;

@@ -5,7 +5,7 @@ import { make, setData, setText, sync } from './dom.js';
 import { SYMBOL, describe, shortName, tone } from './words.js';
 import { paint } from './colours.js';
 
-export const MOST_LARGE = 24;
+export const MAX_LARGE = 24;
 const STEPS = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 };
 
 function create(task) {
@@ -36,7 +36,7 @@ function draw(tile, task, service, small, node) {
 // Draws tasks as tiles; as small ones without text if they are many. Nodes are named where the group
 // is not that of one.
 export function drawTiles(group, tasks, swarm, withNodes) {
-  const small = tasks.length > MOST_LARGE;
+  const small = tasks.length > MAX_LARGE;
   group.classList.toggle('small', small);
   sync(group, tasks, task => task.id, create,
     (tile, task) => draw(tile, task, swarm.services.get(task.service), small,

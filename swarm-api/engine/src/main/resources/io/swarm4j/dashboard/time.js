@@ -5,7 +5,7 @@ import { clock, span } from './words.js';
 import { sentence } from './events.js';
 import { Swarm } from './swarm.js';
 
-const PATIENCE = 150;
+const DELAY = 150;
 const STEPS = 1000;
 
 let marks = [];
@@ -51,7 +51,7 @@ export function drawTime(history) {
 async function loadState(time) {
   if (loading) loading.abort();
   const request = loading = new AbortController();
-  await new Promise(done => setTimeout(done, PATIENCE));
+  await new Promise(done => setTimeout(done, DELAY));
   if (request.signal.aborted) return;
   const at = new Date(time).toISOString();
   const answer = await fetch('state?at=' + at, { signal: request.signal }).catch(() => null);

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 /** Chromium without a window, through WebDriver. */
 final class Browser implements AutoCloseable {
   private static final ObjectMapper MAPPER = new ObjectMapper();
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int MOST_STARTS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int MAX_STARTS = 5;
 
   private final Process driver;
   private final URI base;
@@ -73,7 +73,7 @@ final class Browser implements AutoCloseable {
   static Browser start(Path folder) {
     List<String> said = new ArrayList<>();
     try {
-      for (int i = 0; i < MOST_STARTS; i++) {
+      for (int i = 0; i < MAX_STARTS; i++) {
         Process driver =
             new ProcessBuilder("chromedriver", "--port=0").redirectErrorStream(true).start();
         BufferedReader lines =
@@ -136,7 +136,7 @@ final class Browser implements AutoCloseable {
 
   /** Waits until a script returns true. */
   void await(String script) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!run(script).asBoolean()) {
       if (System.nanoTime() > end) {
         throw new AssertionError(
@@ -162,7 +162,7 @@ final class Browser implements AutoCloseable {
   private JsonNode send(String method, String path, JsonNode body) {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(base.resolve(path))
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .method(
                 method,
                 body == null

@@ -182,7 +182,7 @@ class PlantedSecretsTest {
       swarm.services().update("web", spec -> second);
       awaitFailure(node, "web", 2);
       swarm.secrets().addVersion(markers.plant(SecretSpec.of("pw", "any")));
-      look(node);
+      check(node);
       swarm.services().rollback("web");
       awaitFailure(node, "web", 3);
 
@@ -194,20 +194,20 @@ class PlantedSecretsTest {
       JobRun run =
           swarm.jobs().run("job", Map.of("parameters", markers.next("parameter of a run")));
       saw("explanations", swarm.jobs().await("job", run.iteration(), LIMIT).message());
-      look(node);
+      check(node);
 
       deployAStack(swarm);
       runACommand(swarm);
       tokens.addAll(misplaceTokens(node));
-      look(node);
+      check(node);
 
       List.of("web", "sick", "job").forEach(swarm.services()::remove);
       await(swarm, view -> view.services().size() == 1);
-      look(node);
+      check(node);
     }
     try (SwarmNode node = start(List.of())) {
       await(node.swarm(), view -> view.serviceNamed("shop_db") != null);
-      look(node);
+      check(node);
       assertThat(storedHistory(node.swarm().view()))
           .doesNotContain(
               "ContainerSpec.env",
@@ -411,7 +411,7 @@ class PlantedSecretsTest {
                     task -> task.specVersion() >= version && task.state() == TaskState.FAILED));
     Convergence outcome = node.swarm().services().await(name, Duration.ZERO);
     saw("explanations", outcome);
-    look(node);
+    check(node);
   }
 
   private static void await(Swarm swarm, Predicate<View> condition) {
@@ -419,7 +419,7 @@ class PlantedSecretsTest {
   }
 
   /** Asks all that can be asked now. */
-  private void look(SwarmNode node) throws IOException {
+  private void check(SwarmNode node) throws IOException {
     Swarm swarm = node.swarm();
     View view = swarm.view();
     List<String> paths =

@@ -63,7 +63,7 @@ public final class SwarmAssertions {
     }
   }
 
-  /** Every invariant of the engine holds in the swarm's present state. */
+  /** Every invariant of the engine holds in the swarm's current state. */
   public static void assertSound(Swarm swarm) {
     List<String> breaches = Invariants.check(invariants(), swarm.view());
     if (!breaches.isEmpty()) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class UsageMeters {
   private static final Duration FRESH = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final Swarm swarm;
   private final Meters meters;
@@ -107,9 +107,9 @@ final class UsageMeters {
       try {
         asked = swarm.usageAsync().thenAccept(report -> latest = report).toCompletableFuture();
         if (swarm.time() instanceof VirtualTime virtual) {
-          virtual.runUntil(asked::isDone, PATIENCE);
+          virtual.runUntil(asked::isDone, TIMEOUT);
         } else {
-          asked.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+          asked.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         }
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();

@@ -4,7 +4,7 @@ import io.swarm4j.agent.BlockingWork;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.formation.internal.Formation;
 import io.swarm4j.formation.internal.MemberList;
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.formation.internal.Standing;
 import io.swarm4j.formation.internal.Standing.Activity;
 import io.swarm4j.formation.internal.Standing.Phase;
@@ -18,13 +18,13 @@ import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PermissionDeniedException;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.AddressSelection;
 import io.swarm4j.node.internal.Advertised;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.NodeSettings;
-import io.swarm4j.node.internal.Places;
 import io.swarm4j.node.internal.formation.DeferredBackend;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.formation.MemberLists;
@@ -113,7 +113,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     this.members = members;
     NodeSettings settled =
         settings.with(
-            Places.of(settings.addresses()).settle(members.entries()).inUse(), settings.cluster());
+            AddressSelection.of(settings.addresses()).settle(members.entries()).inUse(),
+            settings.cluster());
     listen = settled.listen();
     advertised =
         settings.addresses().advertise() == null
@@ -268,7 +269,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   @Override
   public boolean seesAllMembers() {
     ManagerPart part = manager();
-    return part != null && Seats.areTaken(part.view(), members);
+    return part != null && MemberReplacement.areTaken(part.view(), members);
   }
 
   @Override
@@ -310,8 +311,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         .thenCompose(reply -> reply);
   }
 
-  private Places at(String entry) {
-    return Places.of(settings.addresses()).listedAt(HostPort.parse(entry));
+  private AddressSelection at(String entry) {
+    return AddressSelection.of(settings.addresses()).listedAt(HostPort.parse(entry));
   }
 
   @Override
@@ -420,9 +421,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   @Override
   public void releaseSurplus() {
     ManagerPart part = manager();
-    if (part != null && Seats.surplus(part.view(), members, settings.time().now()) != null) {
+    if (part != null
+        && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
       var unused = // tried again if it fails
-          part.manager().control().submit(tx -> Seats.releaseSurplus(tx, members));
+          part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
     }
   }
 
@@ -478,13 +480,15 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     if (part == null
         || asker == null
         || !caller.swarm().equals(own.swarm())
-        || !Seats.isReplaced(part.view(), asker)) {
+        || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));
     }
     return part.caughtUp() // a former leader may not have heard of the asker yet
         .thenApply(
             now ->
-                new Reply(Seats.isReplaced(part.view(), asker) ? own.replacingAsker() : own, null));
+                new Reply(
+                    MemberReplacement.isReplaced(part.view(), asker) ? own.replacingAsker() : own,
+                    null));
   }
 
   /** Begins no further step, before the node closes. */

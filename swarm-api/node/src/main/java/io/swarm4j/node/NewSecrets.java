@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tokens of which roles the join tokens are; the new ones never end
  * @param unlockKey whether the unlock key is
- * @param root the root certificate to change to; null to keep the present one
+ * @param root the root certificate to change to; null to keep the current one
  */
 public record NewSecrets(Set<NodeRole> tokens, boolean unlockKey, @Nullable Root root) {
   public NewSecrets {

@@ -17,12 +17,12 @@ import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.UnavailableException;
+import io.swarm4j.node.internal.AddressSelection;
 import io.swarm4j.node.internal.ManagerPart;
 import io.swarm4j.node.internal.MemberNode;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.NodeSettings;
-import io.swarm4j.node.internal.Places;
 import io.swarm4j.node.internal.Relocation;
 import io.swarm4j.node.internal.membership.Bootstrap;
 import io.swarm4j.node.internal.membership.DataPlanes;
@@ -248,12 +248,14 @@ public final class SwarmNode implements AutoCloseable {
    */
   public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireUnconfigured();
-    return found(Places.of(told.addresses()).with(options), cluster, options.availability());
+    return found(
+        AddressSelection.of(told.addresses()).with(options), cluster, options.availability());
   }
 
-  synchronized NodeIdentity found(Places named, ClusterSpec cluster, Availability availability) {
+  synchronized NodeIdentity found(
+      AddressSelection named, ClusterSpec cluster, Availability availability) {
     requireNoMember();
-    Places places = named.settle(List.of());
+    AddressSelection places = named.settle(List.of());
     NodeSettings chosen = told.with(places.inUse(), cluster);
     DataPlanes.requireAddress(chosen);
     Rehearsal.end();
@@ -274,7 +276,7 @@ public final class SwarmNode implements AutoCloseable {
   /** Begins to be a member; if that fails nothing of it is left. */
   private NodeIdentity enter(
       NodeSettings chosen,
-      Places places,
+      AddressSelection places,
       OwnCredentials own,
       Supplier<MemberNode> parts,
       Consumer<MemberNode> work) {
@@ -344,7 +346,7 @@ public final class SwarmNode implements AutoCloseable {
     requireNoMember();
     JoinToken parsed = JoinToken.parse(token);
     List<HostPort> addresses = managers.stream().map(HostPort::parse).toList();
-    Places places = Places.of(told.addresses()).with(options).settle(managers);
+    AddressSelection places = AddressSelection.of(told.addresses()).with(options).settle(managers);
     NodeSettings chosen = told.with(places.inUse(), told.cluster());
     DataPlanes.requireAddress(chosen);
     Rehearsal.end();
@@ -359,10 +361,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Takes the place that the leader of a configured cluster has given. */
-  synchronized void settle(Places named, Joining.Result admitted) {
+  synchronized void settle(AddressSelection named, Joining.Result admitted) {
     requireNoMember();
     try {
-      Places places = named.settle(admitted.managers());
+      AddressSelection places = named.settle(admitted.managers());
       settle(told.with(places.inUse(), told.cluster()), places, admitted);
     } finally {
       awaited = null;
@@ -370,7 +372,7 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /** Becomes the member that the managers have admitted, or tells them that it does not come. */
-  private NodeIdentity settle(NodeSettings chosen, Places places, Joining.Result joined) {
+  private NodeIdentity settle(NodeSettings chosen, AddressSelection places, Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
     try {
@@ -443,7 +445,7 @@ public final class SwarmNode implements AutoCloseable {
     leaving.endTasks(Host.CLOSE_LIMIT);
     if (!isLastManager(leaving) && !leaving.isRemoved()) {
       try {
-        leaving.sayFarewell().toCompletableFuture().join();
+        leaving.notifyLeave().toCompletableFuture().join();
       } catch (CompletionException unheard) {
         LOG.warn(
             "no manager heard that this node leaves; remove it there: {}",

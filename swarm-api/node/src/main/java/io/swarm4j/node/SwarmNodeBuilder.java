@@ -19,11 +19,11 @@ import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.HostNames;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.model.internal.FailoverTiming;
+import io.swarm4j.node.internal.AddressSelection;
 import io.swarm4j.node.internal.Advertised;
 import io.swarm4j.node.internal.NodeAddresses;
 import io.swarm4j.node.internal.NodeDirectory;
 import io.swarm4j.node.internal.NodeSettings;
-import io.swarm4j.node.internal.Places;
 import io.swarm4j.node.internal.formation.FormationFile;
 import io.swarm4j.node.internal.formation.MemberLists;
 import io.swarm4j.node.internal.membership.FailoverSettings;
@@ -200,7 +200,7 @@ public final class SwarmNodeBuilder {
    */
   public String advertisedHost() {
     NodeSettings told = settings();
-    Places places = Places.of(told.addresses()).settle(managers);
+    AddressSelection places = AddressSelection.of(told.addresses()).settle(managers);
     return Advertised.address(told.with(places.inUse(), cluster), 0).host();
   }
 

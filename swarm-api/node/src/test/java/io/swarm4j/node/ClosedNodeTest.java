@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that are closed in good order. Heartbeats are so rare here that they decide nothing. */
+/** Nodes that are closed gracefully. Heartbeats are so rare here that they decide nothing. */
 @Timeout(240)
 @Tag("slow")
 class ClosedNodeTest {

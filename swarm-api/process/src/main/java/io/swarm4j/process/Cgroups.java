@@ -22,7 +22,7 @@ final class Cgroups {
   private static final Logger LOG = LoggerFactory.getLogger(Cgroups.class);
   private static final List<String> CONTROLLERS = List.of("memory", "cpu", "pids");
   private static final long PERIOD_MICROS = 100_000;
-  private static final long SHORTEST_QUOTA_MICROS = 1_000;
+  private static final long MIN_QUOTA_MICROS = 1_000;
   private static final double NANOS_PER_CPU = 1e9;
 
   /** What can be limited. */
@@ -169,8 +169,7 @@ final class Cgroups {
       case "cpu" -> {
         long quota =
             Math.max(
-                SHORTEST_QUOTA_MICROS,
-                Math.round(limits.nanoCpus() / NANOS_PER_CPU * PERIOD_MICROS));
+                MIN_QUOTA_MICROS, Math.round(limits.nanoCpus() / NANOS_PER_CPU * PERIOD_MICROS));
         if (first) {
           Files.writeString(folder.resolve("cpu.cfs_period_us"), Long.toString(PERIOD_MICROS));
           Files.writeString(folder.resolve("cpu.cfs_quota_us"), Long.toString(quota));

@@ -218,7 +218,7 @@ final class DataDirectory implements AutoCloseable {
       }
       lock.close();
     } catch (IOException failure) {
-      LOG.warn("the folder {} could not be given free in good order", root, failure);
+      LOG.warn("the folder {} could not be given free gracefully", root, failure);
     }
   }
 }

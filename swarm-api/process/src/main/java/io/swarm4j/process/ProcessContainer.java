@@ -56,10 +56,10 @@ import org.slf4j.LoggerFactory;
 final class ProcessContainer extends SteppedContainer {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessContainer.class);
   private static final long LAST_OUTPUT_SECONDS = 2;
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
   private static final long LAST_SAMPLE_MILLIS = 2_000;
   private static final long FENCED_SAMPLE_MILLIS = 20; // its successor counts on its end
-  private static final int MOST_LOOKS = 400;
+  private static final int MAX_POLLS = 400;
 
   private final TaskContext context;
   private final ProcessRuntime runtime;
@@ -121,7 +121,7 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   protected CompletionStage<ContainerStatus> doStart() {
-    return work.call(this::launch).thenCompose(status -> begun(status, MOST_LOOKS));
+    return work.call(this::launch).thenCompose(status -> begun(status, MAX_POLLS));
   }
 
   /** Waits for the moment from which on the task hears signals. */
@@ -130,7 +130,7 @@ final class ProcessContainer extends SteppedContainer {
       return CompletableFuture.completedFuture(status);
     }
     CompletableFuture<ContainerStatus> later = new CompletableFuture<>();
-    loop().schedule(BETWEEN_LOOKS, () -> later.complete(status));
+    loop().schedule(POLL_INTERVAL, () -> later.complete(status));
     return later.thenCompose(same -> begun(same, looks - 1));
   }
 

@@ -156,7 +156,7 @@ public final class ProcessRuntime implements Runtime {
     return new VolumeFolders(data.volumes(), work);
   }
 
-  /** Ends what an earlier life has left behind; nothing is taken over. */
+  /** Ends what a previous incarnation has left behind; nothing is taken over. */
   @Override
   public CompletionStage<List<Container>> recover() {
     return work.call(

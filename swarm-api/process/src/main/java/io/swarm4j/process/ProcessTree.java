@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class ProcessTree {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessTree.class);
   private static final long KILL_SECONDS = 5;
-  private static final int MOST_ROUNDS = 24;
+  private static final int MAX_ROUNDS = 24;
   private static final int MAX_FREEZE_ROUNDS = 200;
 
   /** Rounds without a wait: most processes are dead by the time of the next look. */
@@ -189,7 +189,7 @@ final class ProcessTree {
 
   /** Kills all that match, with all that they have started; returns whether there were any. */
   boolean killAll(Predicate<MarkedProcess> condition) {
-    for (int round = 0; round < MOST_ROUNDS; round++) {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
       List<Long> left = withDescendants(scan(), condition);
       if (left.isEmpty()) {
         return round > 0;

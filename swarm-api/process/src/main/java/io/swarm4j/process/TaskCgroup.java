@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /** The control groups of one task, one folder per controller or one for all. Blocks. */
 record TaskCgroup(List<Path> folders) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskCgroup.class);
-  private static final int MOST_TRIES = 50;
+  private static final int MAX_TRIES = 50;
 
   TaskCgroup {
     folders = List.copyOf(folders);
@@ -48,7 +48,7 @@ record TaskCgroup(List<Path> folders) {
   /** Removes it; its processes must have ended. Idempotent. */
   void remove() {
     for (Path folder : folders) {
-      for (int tries = 0; tries < MOST_TRIES && !delete(folder); tries++) {
+      for (int tries = 0; tries < MAX_TRIES && !delete(folder); tries++) {
         Thread.onSpinWait(); // the kernel lets go of ended processes a moment later
       }
       if (Files.exists(folder)) {

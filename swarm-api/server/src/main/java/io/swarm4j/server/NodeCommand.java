@@ -264,7 +264,7 @@ public class NodeCommand implements Callable<Integer> {
         SwarmNode node = started) {
       signal.interruptBy(node::close);
       enter(node);
-      signal.interruptBy(() -> {}); // from now on it ends in good order
+      signal.interruptBy(() -> {}); // from now on it ends gracefully
       NodeSeat seat = NodeSeat.of(node);
       try (NodeMetrics metrics = new NodeMetrics(seat);
           AutoCloseable api = serve(node, seat, metrics, forTasks);

@@ -47,7 +47,7 @@ final class NodeMetrics implements Supplier<String>, AutoCloseable {
   }
 
   /**
-   * Counts what happens in the node's present swarm from now on. It may become a manager, or a
+   * Counts what happens in the node's current swarm from now on. It may become a manager, or a
    * member of another swarm, at any time.
    */
   synchronized void follow() {

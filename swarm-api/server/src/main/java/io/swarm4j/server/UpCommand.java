@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
 final class UpCommand implements Callable<Integer> {
 
   /** Containers may have to fetch their images first. */
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   @Mixin private StackFiles files = new StackFiles();
 
@@ -128,7 +128,7 @@ final class UpCommand implements Callable<Integer> {
           AutoCloseable watched = monitor.serve(seat, metrics, out)) {
         if (stack != null && !signal.isAsked()) { // it may have been, before there was a node
           StackLaunch launch =
-              new StackLaunch(node.swarm(), out, PATIENCE, UnaryOperator.identity());
+              new StackLaunch(node.swarm(), out, TIMEOUT, UnaryOperator.identity());
           launch.announce(stack, launch.deploy(stack).behind(), List.of());
         }
         out.println("Ctrl-C ends the swarm.");

@@ -17,7 +17,7 @@ import picocli.CommandLine;
  * own settings, Docker Engine and network devices are left alone.
  */
 final class WarmUp {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL_MILLIS = 20;
 
   private final Path folder;
@@ -80,7 +80,7 @@ final class WarmUp {
 
   private static void awaitReady(SwarmNode node) throws InterruptedException {
     for (long waited = 0; !node.troubles().isEmpty(); waited += POLL_MILLIS) {
-      if (waited > PATIENCE.toMillis()) {
+      if (waited > TIMEOUT.toMillis()) {
         throw new UnavailableException("a trial node does not get ready: " + node.troubles());
       }
       Thread.sleep(POLL_MILLIS);

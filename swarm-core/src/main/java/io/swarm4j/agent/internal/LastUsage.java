@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
  * The highest cumulative figures of a task whose counters vanish with its processes. Thread-safe.
  */
 public final class LastUsage {
-  private static final long SHORTEST_PAUSE_MILLIS = 100;
-  private static final long LONGEST_PAUSE_MILLIS = 5_000;
+  private static final long MIN_PAUSE_MILLIS = 100;
+  private static final long MAX_PAUSE_MILLIS = 5_000;
 
   private long cpuNanos;
   private long connections;
@@ -38,7 +38,7 @@ public final class LastUsage {
   }
 
   private static void follow(Container job, Loop loop, BooleanSupplier running, long age) {
-    long pause = Math.max(SHORTEST_PAUSE_MILLIS, Math.min(age / 10, LONGEST_PAUSE_MILLIS));
+    long pause = Math.max(MIN_PAUSE_MILLIS, Math.min(age / 10, MAX_PAUSE_MILLIS));
     loop.schedule(
         Duration.ofMillis(pause),
         () -> {

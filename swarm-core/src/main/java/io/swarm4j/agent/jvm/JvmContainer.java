@@ -63,7 +63,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private static final int KILLED = 137;
 
   /** Probes at a time: one of each check that a task can have. */
-  private static final int MOST_PROBES = 4;
+  private static final int MAX_PROBES = 4;
 
   private final TaskContext context;
   private final JvmRuntime runtime;
@@ -346,7 +346,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     if (task == null || !isRunning()) {
       return CompletableFuture.completedFuture(new ProbeResult(false, -1, "the task does not run"));
     }
-    if (probesRunning.get() >= MOST_PROBES) {
+    if (probesRunning.get() >= MAX_PROBES) {
       String text = "earlier probes still run though their time is over";
       return CompletableFuture.completedFuture(new ProbeResult(false, -1, text));
     }

@@ -50,7 +50,7 @@ final class LiveTask implements JvmTask {
   private static final int KILLED = 137;
 
   /** Every manager stores the result for as long as it keeps the run. */
-  private static final int MOST_RESULT_BYTES = 16 * 1024;
+  private static final int MAX_RESULT_BYTES = 16 * 1024;
 
   /** Signals that end a program unless it minds them. */
   private static final Set<String> ENDING = Set.of("INT", "QUIT", "TERM");
@@ -587,10 +587,10 @@ final class LiveTask implements JvmTask {
     Payload answer = Payload.of(text);
     Check.of("JvmTask")
         .that(
-            answer.size() <= MOST_RESULT_BYTES,
+            answer.size() <= MAX_RESULT_BYTES,
             "result",
             answer.size() + " bytes",
-            "at most " + MOST_RESULT_BYTES + " bytes; store more elsewhere, and return its address")
+            "at most " + MAX_RESULT_BYTES + " bytes; store more elsewhere, and return its address")
         .orThrow();
     synchronized (lock) {
       result = answer;

@@ -27,14 +27,14 @@ final class Teardown {
   private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);
 
   /** How long threads may take to end before they are reported. */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   /** How long idle threads may take to end by themselves, as those of a closed executor do. */
   private static final Duration SETTLING = Duration.ofMillis(50);
 
-  private static final long LONGEST_PAUSE_MILLIS = 250;
-  private static final int MOST_THREADS = 3;
-  private static final int MOST_FRAMES = 12;
+  private static final long MAX_PAUSE_MILLIS = 250;
+  private static final int MAX_THREADS = 3;
+  private static final int MAX_FRAMES = 12;
 
   private final String task;
   private final Time time;
@@ -103,19 +103,19 @@ final class Teardown {
     threads.cpuNanos(); // notes the time of threads that are about to end
     if (belongings.seal()) {
       Thread closing = clean(belongings::closeAll);
-      closing.join(killed ? SETTLING.toMillis() : PATIENCE.toMillis());
+      closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
     }
     Set<Thread> interrupted = new HashSet<>();
     List<Thread> told = null;
     MonotonicTime calmSince = null;
-    for (long pause = 2; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+    for (long pause = 2; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
       List<ExecutorService> executors = belongings.busyExecutors();
       Census census = threads.census();
       List<Thread> working = census.working();
       if (working.isEmpty() && census.idle().isEmpty() && belongings.busyExecutors().isEmpty()) {
         return;
       }
-      boolean late = hasPassed(begin, PATIENCE);
+      boolean late = hasPassed(begin, TIMEOUT);
       boolean calm =
           executors.isEmpty() && working.stream().allMatch(ThreadOwnership::waitsForWork);
       calmSince = !calm ? null : calmSince == null ? MonotonicTime.now(time) : calmSince;
@@ -190,9 +190,9 @@ final class Teardown {
 
   private static String describe(List<Thread> working, List<ExecutorService> executors) {
     List<String> parts = new ArrayList<>();
-    working.stream().limit(MOST_THREADS).map(Teardown::describe).forEach(parts::add);
-    if (working.size() > MOST_THREADS) {
-      parts.add((working.size() - MOST_THREADS) + " more threads have not ended");
+    working.stream().limit(MAX_THREADS).map(Teardown::describe).forEach(parts::add);
+    if (working.size() > MAX_THREADS) {
+      parts.add((working.size() - MAX_THREADS) + " more threads have not ended");
     } else if (working.isEmpty()) {
       executors.forEach(executor -> parts.add("executor " + executor + " has not terminated"));
     }
@@ -210,12 +210,12 @@ final class Teardown {
     while (caller < stack.length && "java.base".equals(stack[caller].getModuleName())) {
       caller++;
     }
-    int from = caller == stack.length ? 0 : Math.max(0, caller - MOST_FRAMES / 2);
+    int from = caller == stack.length ? 0 : Math.max(0, caller - MAX_FRAMES / 2);
     return "thread \""
         + thread.getName()
         + "\" has not ended"
         + remedy
-        + Arrays.stream(stack, from, Math.min(stack.length, from + MOST_FRAMES))
+        + Arrays.stream(stack, from, Math.min(stack.length, from + MAX_FRAMES))
             .map(Teardown::describe)
             .collect(Collectors.joining());
   }

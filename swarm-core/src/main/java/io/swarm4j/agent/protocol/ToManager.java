@@ -163,7 +163,7 @@ public sealed interface ToManager {
   }
 
   /**
-   * The node ends the session in good order.
+   * The node ends the session gracefully.
    *
    * @param why what keeps it from running tasks, such as an engine that does not answer; empty if
    *     it leaves or looks for another manager

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A request rests on what it read: on the objects that it writes, which must be as they were,
  * and on others. Those are taken to be unchanged if nothing but tasks was created, deleted or
- * re-specified since in its scope ({@link RecentChanges}): progress of tasks, nodes and roll-outs
+ * re-specified since in its scope ({@link ConflictTracker}): progress of tasks, nodes and roll-outs
  * does not matter. Else a change of one object is judged on the newest state (readmission), so that
  * a client that writes through this manager without pause does not keep others from it. That is so
  * unless something has changed that the request may have left unwritten only because it was stale,
@@ -45,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class ForwardedWrites implements Reconciler {
   /** Changes of what users specify. */
-  private final RecentChanges specified = new RecentChanges(ForwardedWrites::isSpecified);
+  private final ConflictTracker specified = new ConflictTracker(ForwardedWrites::isSpecified);
 
   /** Deletions of anything but tasks. */
-  private final RecentChanges deleted = new RecentChanges(ForwardedWrites::isDeleted);
+  private final ConflictTracker deleted = new ConflictTracker(ForwardedWrites::isDeleted);
 
   private final BiPredicate<State, StoreObject> readmission;
 

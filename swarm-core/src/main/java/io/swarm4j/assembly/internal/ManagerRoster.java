@@ -32,14 +32,14 @@ public final class ManagerRoster implements Reconciler {
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
     tx.nodes().stream().filter(node -> node.manager() != null).map(Node::id).forEach(managers::add);
-    look(tx);
+    check(tx);
   }
 
-  private void look(Transaction tx) {
+  private void check(Transaction tx) {
     Control present = control;
     if (present != null) {
       List.copyOf(managers).forEach(id -> keep(tx, id));
-      present.after(PERIOD, this::look);
+      present.after(PERIOD, this::check);
     }
   }
 

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>The application can use a swarm only once all members have had a vote in it. Until then it
  *       holds nothing of value, and is given up if a lost disk has cost it its quorum. So two
  *       swarms in use would need twice as many disks as there are members.
- *   <li>An empty member always joins under a new identity ({@link Seats}), so that no identity
- *       forgets a vote or an entry that it has acknowledged.
+ *   <li>An empty member always joins under a new identity ({@link MemberReplacement}), so that no
+ *       identity forgets a vote or an entry that it has acknowledged.
  *   <li>A member that is configured with the id of its swarm founds none, and joins no other. The
  *       rules before hold only for the members that the addresses lead to: without the id, a name
  *       that is switched to empty members gives a second swarm.
@@ -38,10 +38,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Formation {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   /** The longest pause after steps that fail, each of which may cost the leader some commits. */
-  private static final Duration LONGEST_REST = Duration.ofSeconds(3);
+  private static final Duration MAX_REST = Duration.ofSeconds(3);
 
   /** How often each member must confirm a dead end: single answers may be from different times. */
   private static final int CONFIRMATIONS = 8;
@@ -101,7 +101,7 @@ public final class Formation {
     /** Stops its manager and empties its disk. */
     CompletionStage<?> discard(String why);
 
-    /** As the leader, does {@link Seats#releaseSurplus} if there is any. */
+    /** As the leader, does {@link MemberReplacement#releaseSurplus} if there is any. */
     default void releaseSurplus() {}
 
     /** Tells the operator of a conflict between members; called once for each. */
@@ -203,7 +203,7 @@ public final class Formation {
           .whenComplete((addresses, failed) -> loop.execute(() -> resolved(addresses, failed)));
     }
     timer = loop.schedule(pause, this::tick);
-    pause = longer(pause, LONGEST_PAUSE);
+    pause = longer(pause, MAX_PAUSE);
   }
 
   private static Duration longer(Duration pause, Duration most) {
@@ -228,7 +228,7 @@ public final class Formation {
   private void ask(String address, Peer peer) {
     Standing last = peer.answer;
     if (last != null && last.instance() == member.standing().instance()) {
-      peer.deadEnds = CONFIRMATIONS; // its own standing is always the present one
+      peer.deadEnds = CONFIRMATIONS; // its own standing is always the current one
     } else if (!peer.asking) {
       peer.asking = true;
       member
@@ -295,7 +295,7 @@ public final class Formation {
     if (survey.silent().isEmpty() || !conflicts.isEmpty()) {
       warned = conflicts;
     }
-    if (survey.own().activity() == Activity.STOPPED && pause.equals(LONGEST_PAUSE)) {
+    if (survey.own().activity() == Activity.STOPPED && pause.equals(MAX_PAUSE)) {
       List<String> obstacles = survey.obstacles();
       obstacles.stream()
           .filter(each -> !reported.contains(each) && !conflicts.contains(each))
@@ -337,7 +337,7 @@ public final class Formation {
     }
     resting = true;
     loop.schedule(rest, this::askAnew);
-    rest = longer(rest, LONGEST_REST);
+    rest = longer(rest, MAX_REST);
   }
 
   private void askAnew() {

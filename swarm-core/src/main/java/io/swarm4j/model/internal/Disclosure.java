@@ -148,7 +148,7 @@ public final class Disclosure {
                   "the container was removed from the engine")),
           Pattern.CASE_INSENSITIVE);
 
-  private static final int MOST_CAUSES = 4;
+  private static final int MAX_CAUSES = 4;
 
   /** Join tokens, unlock and backup keys, and private keys, also where they are cut short. */
   private static final Pattern CREDENTIALS =
@@ -230,7 +230,7 @@ public final class Disclosure {
         knownCauses(status.err()).stream()
             .map(MatchResult::group)
             .distinct()
-            .limit(MOST_CAUSES)
+            .limit(MAX_CAUSES)
             .collect(Collectors.joining(": "));
     Reason reason = status.reason();
     if (reason instanceof Reason.ForeignPlatform foreign) {

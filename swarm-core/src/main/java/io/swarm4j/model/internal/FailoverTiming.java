@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record FailoverTiming(Duration failover) implements NodeTiming {
   /** Below this, an ordinary pause of a JVM would cost a lease. */
-  private static final Duration SHORTEST = Duration.ofSeconds(2);
+  private static final Duration MIN_DURATION = Duration.ofSeconds(2);
 
-  private static final Duration LONGEST = Duration.ofMinutes(10);
-  private static final Duration LONGEST_RECONNECT = Duration.ofSeconds(1);
+  private static final Duration MAX_DURATION = Duration.ofMinutes(10);
+  private static final Duration MAX_RECONNECT = Duration.ofSeconds(1);
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
   /** The timing of a swarm; null if it has Docker's. */
@@ -47,15 +47,15 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
         "failover",
         failover == null ? "" : text(failover),
         "from "
-            + text(SHORTEST)
+            + text(MIN_DURATION)
             + ", the shortest time that an election and a lease fit into, to "
-            + LONGEST.toMinutes()
+            + MAX_DURATION.toMinutes()
             + "m");
   }
 
   /** Whether a setting is within the limits. */
   public static boolean isPossible(Duration failover) {
-    return failover.compareTo(SHORTEST) >= 0 && failover.compareTo(LONGEST) <= 0;
+    return failover.compareTo(MIN_DURATION) >= 0 && failover.compareTo(MAX_DURATION) <= 0;
   }
 
   /** Reads a whole number with the unit {@code ms}, {@code s} or {@code m}; null for other text. */
@@ -123,7 +123,7 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   @Override
   public Duration reconnect() {
     Duration beats = heartbeat().multipliedBy(2);
-    return beats.compareTo(LONGEST_RECONNECT) < 0 ? beats : LONGEST_RECONNECT;
+    return beats.compareTo(MAX_RECONNECT) < 0 ? beats : MAX_RECONNECT;
   }
 
   @Override

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only letters and digits are compared, so that escapes, quotes and the zero bytes of UTF-16
  * make no difference. A quotation is any {@value #PART} of them in a row that a value also has, or
- * a whole value of at least {@value #SHORTEST} characters between word boundaries.
+ * a whole value of at least {@value #MIN_LENGTH} characters between word boundaries.
  */
 final class Quotations {
 
   private static final int PART = 6;
-  private static final int SHORTEST = 3;
+  private static final int MIN_LENGTH = 3;
   private static final int BITS = 10;
   private static final long WINDOW = (1L << (PART * BITS)) - 1;
   private static final Pattern ESCAPE =
@@ -113,13 +113,13 @@ final class Quotations {
   void findWhole(String name, String whole) {
     String value = whole.strip();
     String chars = Letters.of(value, false).chars();
-    if (chars.length() >= SHORTEST) {
+    if (chars.length() >= MIN_LENGTH) {
       String all = letters.chars();
       for (int at = all.indexOf(chars); at >= 0; at = all.indexOf(chars, at + 1)) {
         markWord(name, place(at), place(at + chars.length() - 1) + 1);
       }
     }
-    if (value.length() >= SHORTEST) {
+    if (value.length() >= MIN_LENGTH) {
       for (int at = text.indexOf(value); at >= 0; at = text.indexOf(value, at + value.length())) {
         markWord(name, at, at + value.length());
       }

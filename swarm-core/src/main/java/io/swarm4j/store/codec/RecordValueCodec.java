@@ -59,7 +59,9 @@ final class RecordValueCodec extends ValueCodec {
       out.truncate(bitsAt);
       bitBytes = 0;
     }
-    for (int i = 0; i < bitBytes; i++) { // also empty ones, lest the reader stops before the last
+    for (int i = 0;
+        i < bitBytes;
+        i++) { // also empty ones, so that the reader does not stop before the last
       int more = i < bitBytes - 1 ? CONTINUES : 0;
       out.setByte(bitsAt + i, (int) (bits & (CONTINUES - 1)) | more);
       bits >>>= BITS_PER_BYTE;

@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * closing is left to do.
  */
 final class LogWriter {
-  private static final int MOST_BYTES_PER_FORCE = 1 << 20;
+  private static final int MAX_BYTES_PER_FORCE = 1 << 20;
 
   private final Disk disk;
   private final OpenOptions options;
@@ -68,7 +68,7 @@ final class LogWriter {
       lastTerm = entry.term();
       unsynced.add(entry);
       bytes += entry.payload().length;
-      if (bytes >= MOST_BYTES_PER_FORCE) {
+      if (bytes >= MAX_BYTES_PER_FORCE) {
         force();
         bytes = 0;
       }

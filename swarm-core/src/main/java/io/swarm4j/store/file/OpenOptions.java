@@ -11,8 +11,8 @@ public final class OpenOptions {
   /** How far segments are filled with zeros ahead of the records unless set, in bytes. */
   public static final int DEFAULT_PREALLOCATED_BYTES = 1 << 20;
 
-  private static final int LEAST_SEGMENT_BYTES = 256;
-  private static final int MOST_SEGMENT_BYTES = 1 << 30;
+  private static final int MIN_SEGMENT_BYTES = 256;
+  private static final int MAX_SEGMENT_BYTES = 1 << 30;
   private static final OpenOptions DEFAULTS =
       new OpenOptions(false, DEFAULT_SEGMENT_BYTES, DEFAULT_PREALLOCATED_BYTES);
 
@@ -45,14 +45,14 @@ public final class OpenOptions {
    * snapshot.
    */
   public OpenOptions segmentBytes(int bytes) {
-    if (bytes < LEAST_SEGMENT_BYTES || bytes > MOST_SEGMENT_BYTES) {
+    if (bytes < MIN_SEGMENT_BYTES || bytes > MAX_SEGMENT_BYTES) {
       throw new SwarmException(
           String.format(
               Locale.ROOT,
               "segmentBytes is %d; use %d to %d",
               bytes,
-              LEAST_SEGMENT_BYTES,
-              MOST_SEGMENT_BYTES));
+              MIN_SEGMENT_BYTES,
+              MAX_SEGMENT_BYTES));
     }
     return new OpenOptions(salvage, bytes, preallocatedBytes);
   }

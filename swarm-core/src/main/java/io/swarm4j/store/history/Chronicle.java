@@ -45,7 +45,7 @@ public final class Chronicle {
   private static final int SIZE_PARTS = 3;
 
   /** Changes that wait in full batches, at most: the feed of changes holds on to more anyway. */
-  private static final int MOST_IN_BATCHES = 80_000;
+  private static final int MAX_IN_BATCHES = 80_000;
 
   /** How long they wait at most: until then, their size is only a guess. */
   private static final Duration BATCH_WAITS = Duration.ofSeconds(3);
@@ -120,7 +120,7 @@ public final class Chronicle {
   }
 
   private static long roomForBatches(long size) {
-    return Math.min(MOST_IN_BATCHES, size / SIZE_PARTS / BYTES_PER_CHANGE);
+    return Math.min(MAX_IN_BATCHES, size / SIZE_PARTS / BYTES_PER_CHANGE);
   }
 
   /** How many of the oldest batches have to go for the others to weigh no more than that. */

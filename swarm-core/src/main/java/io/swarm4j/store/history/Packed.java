@@ -13,7 +13,7 @@ final class Packed {
   static final int TIME = Long.BYTES + Integer.BYTES;
 
   private static final int FIRST_CAPACITY = 64;
-  private static final int LONGEST = ID + TIME;
+  private static final int MAX_LENGTH = ID + TIME;
 
   private ByteBuffer bytes;
 
@@ -55,7 +55,7 @@ final class Packed {
   }
 
   private ByteBuffer room() {
-    if (bytes.remaining() < LONGEST) {
+    if (bytes.remaining() < MAX_LENGTH) {
       bytes = ByteBuffer.allocate(2 * bytes.capacity()).put(bytes.flip());
     }
     return bytes;

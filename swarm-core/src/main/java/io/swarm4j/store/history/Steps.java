@@ -82,7 +82,7 @@ record Steps(byte[] heads, List<Tasks> tasks, List<Others> others) {
     private @Nullable Group<TaskUndo.Changed> lastChanged;
     private @Nullable Group<TaskUndo.Deleted> lastDeleted;
     private int step;
-    private int changes; // of the present step
+    private int changes; // of the current step
 
     /** Adds a step with those of its changes that are of note. */
     void add(long revision, Instant at, List<Authored> authors, List<Change> made) {

@@ -43,7 +43,7 @@ public final class KeyVault {
   private static final long MAGIC = 0x53574D344A4B5931L; // "SWM4JKY1"
   private static final int NONCE_BYTES = 12;
   private static final int HEADER_BYTES = Long.BYTES + 1;
-  private static final int LEAST_BYTES = HEADER_BYTES + NONCE_BYTES + 16 + Integer.BYTES;
+  private static final int MIN_BYTES = HEADER_BYTES + NONCE_BYTES + 16 + Integer.BYTES;
 
   private final Path directory;
   private final Chance chance = Chance.secure();
@@ -101,7 +101,7 @@ public final class KeyVault {
   public static KeyVault open(Path directory, @Nullable UnlockKey unlockKey) {
     Path file = directory.resolve(KEYS);
     ByteBuffer in = ByteBuffer.wrap(read(file));
-    if (in.capacity() >= LEAST_BYTES) {
+    if (in.capacity() >= MIN_BYTES) {
       Magic.requireKnownVersion(file.toString(), in.getLong(0), MAGIC);
     }
     if (!isWhole(in.array()) || in.getLong(0) != MAGIC) {
@@ -120,7 +120,7 @@ public final class KeyVault {
   }
 
   private static boolean isWhole(byte[] file) {
-    return file.length >= LEAST_BYTES
+    return file.length >= MIN_BYTES
         && ByteBuffer.wrap(file).getInt(file.length - Integer.BYTES) == checksum(file);
   }
 

@@ -41,7 +41,7 @@ public final class Seal {
   private static final byte[] PURPOSE = "swarm4j log".getBytes(StandardCharsets.US_ASCII);
 
   /** Derived keys that are remembered; entries of one leader follow each other. */
-  private static final int MOST_REMEMBERED = 64;
+  private static final int MAX_REMEMBERED = 64;
 
   /** Bytes that a sealed message is longer than what it holds. */
   public static final int OVERHEAD = HEADER_BYTES + TAG_BYTES;
@@ -54,7 +54,7 @@ public final class Seal {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<ByteBuffer, SecretKey> eldest) {
-          return size() > MOST_REMEMBERED;
+          return size() > MAX_REMEMBERED;
         }
       };
   private final AtomicInteger oldestOpened = new AtomicInteger(Integer.MAX_VALUE);

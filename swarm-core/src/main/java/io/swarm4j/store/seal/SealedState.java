@@ -41,7 +41,7 @@ public final class SealedState {
   /** The first feature level at which all readers know of the history. */
   private static final int WITH_HISTORY = 2;
 
-  private static final int LONGEST_BLOCK = 1 << 30;
+  private static final int MAX_BLOCK = 1 << 30;
 
   private final RecordCodec codec = RecordCodec.create();
   private final Seal seal;
@@ -169,7 +169,7 @@ public final class SealedState {
   }
 
   private ByteBuffer readBlock(DataInputStream in, int length, byte[] context) throws IOException {
-    if (length < Seal.OVERHEAD || length > LONGEST_BLOCK) {
+    if (length < Seal.OVERHEAD || length > MAX_BLOCK) {
       throw new CorruptDataException("a block of " + length + " bytes is none");
     }
     byte[] sealed = in.readNBytes(length);

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /** Finds the name that the user probably meant. */
 public final class Nearest {
-  private static final int SHORTEST = 3; // shorter words are close to everything
-  private static final int LONGEST = 40;
+  private static final int MIN_LENGTH = 3; // shorter words are close to everything
+  private static final int MAX_LENGTH = 40;
 
   private Nearest() {}
 
@@ -17,7 +17,7 @@ public final class Nearest {
   public static Optional<String> of(String word, Collection<String> candidates) {
     String best = null;
     int bestDistance = Math.max(1, word.length() / 3) + 1;
-    if (word.length() >= SHORTEST && word.length() <= LONGEST) {
+    if (word.length() >= MIN_LENGTH && word.length() <= MAX_LENGTH) {
       for (String candidate : candidates) {
         int distance = distance(word, candidate, bestDistance);
         if (distance < bestDistance) {

@@ -21,9 +21,9 @@ public final class Subprocess implements AutoCloseable {
   /** What an empty pipe takes without blocking. */
   private static final int PIPE_BYTES = 4096;
 
-  private static final int MOST_OUTPUT_BYTES = 256 << 20;
-  private static final long SHORTEST_PAUSE_NANOS = 100_000;
-  private static final long LONGEST_PAUSE_NANOS = 10_000_000;
+  private static final int MAX_OUTPUT_BYTES = 256 << 20;
+  private static final long MIN_PAUSE_NANOS = 100_000;
+  private static final long MAX_PAUSE_NANOS = 10_000_000;
 
   private final Process process;
   private final String name;
@@ -137,12 +137,11 @@ public final class Subprocess implements AutoCloseable {
       if (Thread.currentThread().isInterrupted()) {
         throw new InterruptedIOException(name + " was interrupted");
       }
-      if (sofar.size() > MOST_OUTPUT_BYTES) {
-        throw new IOException(name + " wrote more than " + (MOST_OUTPUT_BYTES >> 20) + " MiB");
+      if (sofar.size() > MAX_OUTPUT_BYTES) {
+        throw new IOException(name + " wrote more than " + (MAX_OUTPUT_BYTES >> 20) + " MiB");
       }
       if (available == 0) {
-        LockSupport.parkNanos(
-            Math.max(SHORTEST_PAUSE_NANOS, Math.min(waited / 16, LONGEST_PAUSE_NANOS)));
+        LockSupport.parkNanos(Math.max(MIN_PAUSE_NANOS, Math.min(waited / 16, MAX_PAUSE_NANOS)));
       }
     }
   }

@@ -25,7 +25,7 @@ public final class VolumeClaims {
   private static final SlotKey FIRST_OF_JOB = new SlotKey.Numbered(0);
 
   /** A job can have any number of slots; later ones get no claim on a volume that exists. */
-  private static final int MOST_OF_JOB = 1_000;
+  private static final int MAX_OF_JOB = 1_000;
 
   private VolumeClaims() {}
 
@@ -210,7 +210,7 @@ public final class VolumeClaims {
           new Volume(id, Meta.NEW.in(task.scope()), filled, node.id(), node.hostname(), List.of());
     } else if (name.spec().mode().isJob()
         && task.slot() instanceof SlotKey.Numbered slot
-        && slot.number() >= MOST_OF_JOB) {
+        && slot.number() >= MAX_OF_JOB) {
       return;
     }
     Volume left = away && occasion == Occasion.STARTED ? data : null;

@@ -51,7 +51,7 @@ public final class VolumeHomes {
         == MovePolicy.LocalData.REQUIRES;
   }
 
-  /** The policy is that of the present spec: to change it replaces no task. */
+  /** The policy is that of the current spec: to change it replaces no task. */
   static boolean isRequired(State state, Task task) {
     Service service = state.service(task.serviceId());
     return service != null && isRequired(state, service.id(), service.spec());

@@ -49,7 +49,7 @@ final class ServiceBook {
     return ports;
   }
 
-  /** What the service's present spec lacks; null if it has all. */
+  /** What the service's current spec lacks; null if it has all. */
   @Nullable Shortage shortage(ServiceId id) {
     return shortages.isEmpty() ? null : shortages.get(id);
   }

@@ -117,7 +117,7 @@ public final class AddressPlan implements AutoCloseable {
    * For a machine whose only loopback address is 127.0.0.1: the addresses of tasks and services
    * exist within the swarm alone, and all nodes have that one.
    *
-   * @param ingress the network of an earlier life of the swarm; null for a new one
+   * @param ingress the network of a previous incarnation of the swarm; null for a new one
    */
   public static AddressPlan sharingOne(@Nullable Network ingress) {
     Subnet block =
@@ -138,7 +138,7 @@ public final class AddressPlan implements AutoCloseable {
   }
 
   /**
-   * Makes cluster and ingress network, unless an earlier life of the swarm did.
+   * Makes cluster and ingress network, unless a previous incarnation of the swarm did.
    *
    * @param wanted what a new swarm begins with
    */

@@ -518,7 +518,7 @@ public final class UserSpacePlane implements EndpointGate, AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException stuck) {
-      LOG.warn("the data plane of {} did not end in good order", name, stuck);
+      LOG.warn("the data plane of {} did not end gracefully", name, stuck);
     } finally {
       loop.close();
     }

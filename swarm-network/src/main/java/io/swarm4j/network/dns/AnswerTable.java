@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class AnswerTable {
-  private static final int MOST = 1 << 16;
+  private static final int MAX_COUNT = 1 << 16;
 
   private @Nullable Entry[] slots = new Entry[256];
   private int size;
@@ -23,7 +23,7 @@ final class AnswerTable {
 
   /** Takes the place of what was put in for this key before, whatever its revision. */
   void put(byte[] key, int length, long revision, Answer answer) {
-    if (size == MOST) {
+    if (size == MAX_COUNT) {
       slots = new Entry[slots.length];
       size = 0;
     } else if (4 * size > slots.length) {

@@ -26,13 +26,13 @@ final class DnsQuery {
   /** What a server sends at most to who does not say that it takes more. */
   private static final int CLASSIC_LIMIT = 512;
 
-  private static final int LONGEST_NAME = 255;
-  private static final int LONGEST_LABEL = 63;
+  private static final int MAX_NAME_LENGTH = 255;
+  private static final int MAX_LABEL_LENGTH = 63;
   private static final int TYPE_AND_CLASS = 4;
   private static final int RECORD_HEAD = 10;
   private static final int POINTER = 0xc0;
 
-  private final byte[] key = new byte[LONGEST_NAME + 2];
+  private final byte[] key = new byte[MAX_NAME_LENGTH + 2];
   private int keyLength;
   private int id;
   private int flags;
@@ -85,7 +85,9 @@ final class DnsQuery {
     keyLength = 0;
     while (at < end) {
       int length = message.get(at++) & 0xff;
-      if (length > LONGEST_LABEL || keyLength + 1 + length > LONGEST_NAME || at + length > end) {
+      if (length > MAX_LABEL_LENGTH
+          || keyLength + 1 + length > MAX_NAME_LENGTH
+          || at + length > end) {
         return false;
       }
       key[keyLength++] = (byte) length;
@@ -149,7 +151,7 @@ final class DnsQuery {
       if ((length & POINTER) == POINTER) {
         return at + 2;
       }
-      if (length > LONGEST_LABEL) {
+      if (length > MAX_LABEL_LENGTH) {
         return -1;
       }
       at += 1 + length;

@@ -48,7 +48,7 @@ public final class DnsServer implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   /** A port that is free for UDP may be taken for TCP: then another one is tried. */
-  private static final int MOST_PORTS_TRIED = 16;
+  private static final int MAX_PORTS_TRIED = 16;
 
   private final LoopThreads threads;
   private final IoEventLoop loop;
@@ -175,7 +175,7 @@ public final class DnsServer implements AutoCloseable {
       } else {
         opened =
             opened.thenCompose(
-                done -> open(entry.getKey(), entry.getValue(), failures, MOST_PORTS_TRIED));
+                done -> open(entry.getKey(), entry.getValue(), failures, MAX_PORTS_TRIED));
       }
     }
     return opened.thenRun(

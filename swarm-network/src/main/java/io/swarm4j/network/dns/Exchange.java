@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * but for the networks, which may change at any time.
  */
 final class Exchange {
-  private static final int MOST_POSTPONED = 1024;
+  private static final int MAX_POSTPONED = 1024;
 
   private final Executor loop;
   private final AddressHolders holders;
@@ -63,7 +63,7 @@ final class Exchange {
    * @return false if it is to be answered now
    */
   boolean postpone(ByteBuffer query, InetSocketAddress asker, Consumer<ByteBuffer> later) {
-    if (askers == null || postponed == MOST_POSTPONED) {
+    if (askers == null || postponed == MAX_POSTPONED) {
       return false;
     }
     AddressHolders.Holder holder = holders.holderOf(Ip.of(asker.getAddress()));

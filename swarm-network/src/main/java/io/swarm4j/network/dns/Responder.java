@@ -42,7 +42,7 @@ final class Responder {
 
   static final int LARGEST_MESSAGE = 65_535;
   private static final int OPT_BYTES = 11;
-  private static final int MOST_VIEWPOINTS = 4096;
+  private static final int MAX_VIEWPOINTS = 4096;
 
   private final Zone zone;
   private final BooleanSupplier forwards;
@@ -152,7 +152,7 @@ final class Responder {
       return zone.answerRouter(name, query.type(), asker); // not for all on the same networks
     }
     if (answer != null && answer.code() == Wire.NO_ERROR) {
-      if (tables.size() == MOST_VIEWPOINTS) {
+      if (tables.size() == MAX_VIEWPOINTS) {
         tables.clear();
       }
       tables

@@ -23,7 +23,7 @@ final class TaskHostNames {
       Pattern.compile("(?:[^{]++|\\{\\{ *\\.Service\\.(?:Name|ID) *}}){0,100}+");
 
   /** A name server expands the template for each task, so it spends little on each. */
-  private static final int MOST_WORK = 100_000;
+  private static final int MAX_WORK = 100_000;
 
   private TaskHostNames() {}
 
@@ -103,14 +103,13 @@ final class TaskHostNames {
             return null;
           }
         };
-    if (template.length() > MOST_WORK) {
+    if (template.length() > MAX_WORK) {
       return null;
     }
     try {
       Template read = Template.of(template);
       return read.calls().isEmpty()
-          ? read.expand(
-              "task.container.hostname", values, new Template.Budget(MOST_WORK, MOST_WORK))
+          ? read.expand("task.container.hostname", values, new Template.Budget(MAX_WORK, MAX_WORK))
           : null;
     } catch (InvalidSpecException noValue) {
       return null;

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks upstream servers over a connection for each query. Confined to one loop. */
 final class TcpForwarder {
-  private static final int PATIENCE_SECONDS = 5;
-  private static final int MOST_UNDER_WAY = 256;
+  private static final int TIMEOUT_SECONDS = 5;
+  private static final int MAX_IN_PROGRESS = 256;
 
   private final IoEventLoop loop;
   private final Upstreams upstreams;
@@ -38,7 +38,7 @@ final class TcpForwarder {
       int questionEnd,
       @Nullable InetSocketAddress resolver,
       Consumer<byte[]> whenDone) {
-    if (underWay >= MOST_UNDER_WAY) {
+    if (underWay >= MAX_IN_PROGRESS) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
@@ -81,7 +81,7 @@ final class TcpForwarder {
         new Bootstrap()
             .group(loop)
             .channel(NioSocketChannel.class)
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, PATIENCE_SECONDS * 1000)
+            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, TIMEOUT_SECONDS * 1000)
             .handler(
                 new ChannelInitializer<SocketChannel>() {
                   @Override
@@ -89,7 +89,7 @@ final class TcpForwarder {
                     channel
                         .pipeline()
                         .addLast(TcpFrames.decoder())
-                        .addLast(new ReadTimeoutHandler(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                        .addLast(new ReadTimeoutHandler(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                         .addLast(dialogue);
                   }
                 })

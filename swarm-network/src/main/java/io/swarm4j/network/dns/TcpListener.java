@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class TcpListener {
   private static final int IDLE_SECONDS = 10;
-  private static final int MOST_CONNECTIONS = 512;
-  private static final int MOST_UNDER_WAY = 16;
+  private static final int MAX_CONNECTIONS = 512;
+  private static final int MAX_IN_PROGRESS = 16;
 
   private final IoEventLoop loop;
   private final Exchange exchange;
@@ -46,7 +46,7 @@ final class TcpListener {
             new ChannelInitializer<SocketChannel>() {
               @Override
               protected void initChannel(SocketChannel channel) {
-                if (connections.size() >= MOST_CONNECTIONS) {
+                if (connections.size() >= MAX_CONNECTIONS) {
                   channel.close();
                   return;
                 }
@@ -106,7 +106,7 @@ final class TcpListener {
     }
 
     private void throttle(Channel channel) {
-      channel.config().setAutoRead(underWay < MOST_UNDER_WAY && channel.isWritable());
+      channel.config().setAutoRead(underWay < MAX_IN_PROGRESS && channel.isWritable());
     }
 
     @Override

@@ -27,13 +27,13 @@ import org.slf4j.LoggerFactory;
  */
 final class UdpForwarder implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(UdpForwarder.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /** Sockets for each upstream, each with an unpredictable port. */
   private static final int SOCKETS = 4;
 
-  private static final int MOST_UNDER_WAY = 4096;
-  private static final int MOST_FOR_ONE_ASKER = 256;
+  private static final int MAX_IN_PROGRESS = 4096;
+  private static final int MAX_FOR_ONE_ASKER = 256;
 
   private final IoEventLoop loop;
   private final Upstreams upstreams;
@@ -86,7 +86,7 @@ final class UdpForwarder implements AutoCloseable {
     }
 
     /** One that can not tell does not speak for the others; its word counts if none can. */
-    void hear(byte[] reply) {
+    void handle(byte[] reply) {
       if (Upstreams.declines(reply)) {
         declined = reply;
         tryNext();
@@ -117,7 +117,7 @@ final class UdpForwarder implements AutoCloseable {
       Object asker,
       @Nullable InetSocketAddress resolver,
       Consumer<byte[]> whenDone) {
-    if (underWay >= MOST_UNDER_WAY || byAsker.getOrDefault(asker, 0) >= MOST_FOR_ONE_ASKER) {
+    if (underWay >= MAX_IN_PROGRESS || byAsker.getOrDefault(asker, 0) >= MAX_FOR_ONE_ASKER) {
       whenDone.accept(Wire.failure(query, questionEnd));
       return;
     }
@@ -152,10 +152,10 @@ final class UdpForwarder implements AutoCloseable {
 
   /** All wait equally long, so the queue is in the order of the deadlines. */
   private void watch(Pending pending) {
-    pending.deadline = loop.ticker().nanoTime() + PATIENCE.toNanos();
+    pending.deadline = loop.ticker().nanoTime() + TIMEOUT.toNanos();
     queue.add(pending);
     if (queue.size() == 1) {
-      Future<?> unused = loop.schedule(this::expire, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+      Future<?> unused = loop.schedule(this::expire, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 

@@ -28,10 +28,10 @@ final class UdpSocket extends LoopSocket {
   /** How often it is looked whether they are there, before the loop waits. */
   private static final int LOOKS = 20;
 
-  private static final int LONGEST_QUERY = 4096;
+  private static final int MAX_QUERY_LENGTH = 4096;
 
   private final Exchange exchange;
-  private final ByteBuffer query = ByteBuffer.allocateDirect(LONGEST_QUERY);
+  private final ByteBuffer query = ByteBuffer.allocateDirect(MAX_QUERY_LENGTH);
   private final ByteBuffer reply = ByteBuffer.allocateDirect(Responder.LARGEST_MESSAGE);
 
   private UdpSocket(DatagramChannel channel, Exchange exchange) {

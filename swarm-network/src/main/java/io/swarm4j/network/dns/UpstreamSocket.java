@@ -96,7 +96,7 @@ final class UpstreamSocket extends LoopSocket {
       asked.remove(number);
       byte[] reply = new byte[buffer.limit()];
       buffer.get(0, reply);
-      pending.hear(reply);
+      pending.handle(reply);
     }
   }
 }

@@ -42,7 +42,7 @@ final class Wire {
 
   private static final int V4_BYTES = 4;
   private static final int V6_BYTES = 16;
-  private static final int LONGEST_LABEL = 63;
+  private static final int MAX_LABEL_LENGTH = 63;
 
   /** Points to the question's name, which stands right behind the header. */
   private static final byte[] QUESTION_NAME = {(byte) 0xc0, HEADER};
@@ -118,7 +118,7 @@ final class Wire {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length() + 2);
     for (String label : text.split("\\.", -1)) {
       byte[] raw = label.getBytes(ISO_8859_1);
-      if (raw.length == 0 || raw.length > LONGEST_LABEL) {
+      if (raw.length == 0 || raw.length > MAX_LABEL_LENGTH) {
         throw new IllegalArgumentException("not a domain name: " + text);
       }
       bytes.write(raw.length);

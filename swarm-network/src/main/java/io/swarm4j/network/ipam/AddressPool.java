@@ -31,7 +31,7 @@ public final class AddressPool {
   private static final int WINDOW = 1 << 24;
 
   /** A restored address further ahead than this does not make all before it count as used. */
-  private static final int LONGEST_GAP = 1 << 16;
+  private static final int MAX_GAP = 1 << 16;
 
   private static final int NONE = -1;
 
@@ -157,14 +157,14 @@ public final class AddressPool {
   }
 
   /**
-   * Takes note that {@code holder} has {@code ip}, which it was given in an earlier life of this
-   * pool.
+   * Takes note that {@code holder} has {@code ip}, which it was given in a previous incarnation of
+   * this pool.
    *
    * @return false if another holder has it, or it cannot be given out
    */
   public boolean restore(Ip ip, Id holder) {
     long offset = Ranges.offset(base, ip);
-    if (isInWindow(offset) && offset >= fresh && offset - fresh < LONGEST_GAP) {
+    if (isInWindow(offset) && offset >= fresh && offset - fresh < MAX_GAP) {
       while (fresh <= offset) {
         int opened = fresh;
         if (openNext()) {

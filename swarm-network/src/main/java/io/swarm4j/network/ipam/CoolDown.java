@@ -9,7 +9,7 @@ import java.util.function.Supplier;
  * holder has forgotten it.
  *
  * @param length the time; zero for none
- * @param clock tells the present time
+ * @param clock tells the current time
  */
 public record CoolDown(Duration length, Supplier<Instant> clock) {
   /** Freed addresses are given out again at once, though after all others. */

@@ -9,7 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads which subnets a Linux host has routes to, lest a network of the swarm takes one of them.
+ * Reads which subnets a Linux host has routes to, so that no network of the swarm takes one of
+ * them.
  */
 public final class HostRoutes {
   private static final int DESTINATION = 1;

@@ -28,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class BalancerReconciler {
   /** Of so many backends that are gone, the counts wait until they are taken. */
-  private static final int MOST_FORGOTTEN = 10_000;
+  private static final int MAX_FORGOTTEN = 10_000;
 
   private final List<ProxyLoop> loops;
   private final ProxyLoop control;
   private final Map<String, FrontendState> frontends = new ConcurrentHashMap<>();
   private final Map<String, BackendState> backends = new ConcurrentHashMap<>();
-  private final Queue<BackendConnections> ofForgotten = new LinkedBlockingQueue<>(MOST_FORGOTTEN);
+  private final Queue<BackendConnections> ofForgotten = new LinkedBlockingQueue<>(MAX_FORGOTTEN);
   private final Map<Bind, BoundSocket> listeners = new LinkedHashMap<>();
   private final Deque<Request> waiting = new ArrayDeque<>();
   private @Nullable Request running;
@@ -199,7 +199,7 @@ final class BalancerReconciler {
     return all(openings);
   }
 
-  /** Datagrams of one socket are handled on one loop, lest they overtake each other. */
+  /** Datagrams of one socket are handled on one loop, so that they do not overtake each other. */
   private ProxyLoop loopFor(Bind bind) {
     return loops.get(Math.floorMod(bind.hashCode(), loops.size()));
   }

@@ -62,7 +62,7 @@ final class FrontendState {
 
   /**
    * The backend for a connection, leaving out those that were tried. A retry takes a turn of its
-   * own, lest the neighbour of a dead backend get twice its share.
+   * own, so that the neighbour of a dead backend does not get twice its share.
    *
    * @param client stands for the client's address
    * @param now in nanoseconds, of any origin

@@ -28,14 +28,14 @@ interface Picker {
 
   /** The next backend; each stands in the schedule as often as its weight says, well spread. */
   final class RoundRobin implements Picker {
-    private static final int LONGEST = 4096;
+    private static final int MAX_LENGTH = 4096;
 
     private final Target[] schedule;
 
     RoundRobin(List<Target> targets) {
       int divisor = targets.stream().mapToInt(RoundRobin::weight).reduce(0, RoundRobin::gcd);
       long sum = targets.stream().mapToLong(RoundRobin::weight).sum() / Math.max(1, divisor);
-      int length = (int) Math.min(sum, Math.max(LONGEST, targets.size()));
+      int length = (int) Math.min(sum, Math.max(MAX_LENGTH, targets.size()));
       schedule =
           length == targets.size() ? targets.toArray(Target[]::new) : spread(targets, length);
     }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAddress at) {
   /** The longest header of version 1; one of version 2 may be as long only with what we skip. */
-  static final int LONGEST = 536;
+  static final int MAX_LENGTH = 536;
 
-  private static final int LONGEST_LINE = 107;
+  private static final int MAX_LINE_LENGTH = 107;
   private static final int HEAD = 16;
   private static final int LOCAL = 0x20;
   private static final int PROXY = 0x21;
@@ -57,7 +57,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     }
     int end = bytes.indexOf(bytes.readerIndex(), bytes.readerIndex() + available, (byte) '\n');
     if (end < 0) {
-      if (available > LONGEST_LINE) {
+      if (available > MAX_LINE_LENGTH) {
         throw new MalformedException("the PROXY protocol line does not end");
       }
       return null;
@@ -98,7 +98,7 @@ record ProxiedAddresses(@Nullable InetSocketAddress from, @Nullable InetSocketAd
     int length = bytes.getUnsignedShort(start + HEAD - 2);
     if (!Arrays.equals(signature, ProxyHeader.SIGNATURE)
         || (command != PROXY && command != LOCAL)
-        || HEAD + length > LONGEST) {
+        || HEAD + length > MAX_LENGTH) {
       throw new MalformedException("not a PROXY protocol header of version 2");
     }
     if (bytes.readableBytes() < HEAD + length) {

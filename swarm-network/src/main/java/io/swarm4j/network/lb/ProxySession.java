@@ -26,7 +26,7 @@ final class ProxySession {
   private static final Logger log = LoggerFactory.getLogger(ProxySession.class);
 
   /** Reads in which a cut session takes all that the socket of its backend may hold. */
-  private static final int MOST_LAST_READS = 32;
+  private static final int MAX_LAST_READS = 32;
 
   private final ProxyLoop loop;
   private final Listener listener;
@@ -106,7 +106,7 @@ final class ProxySession {
       before.release();
       early = null;
     }
-    if (client.read(scratch, ProxiedAddresses.LONGEST) < 0) {
+    if (client.read(scratch, ProxiedAddresses.MAX_LENGTH) < 0) {
       abort();
       return;
     }
@@ -329,7 +329,7 @@ final class ProxySession {
       return;
     }
     try {
-      for (int i = 0; i < MOST_LAST_READS && !closed && !client.hasUnsent(); i++) {
+      for (int i = 0; i < MAX_LAST_READS && !closed && !client.hasUnsent(); i++) {
         if (!relay(from, client)) {
           break;
         }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Which client was served by which backend last; bounded, the oldest go first. Thread-safe. */
 final class Stickiness {
-  private static final int MOST = 65_536;
+  private static final int MAX_COUNT = 65_536;
 
   private final Map<Long, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -20,7 +20,7 @@ final class Stickiness {
 
   synchronized void remember(long client, String backend, long until) {
     seen.put(client, new Seen(backend, until));
-    if (seen.size() > MOST) {
+    if (seen.size() > MAX_COUNT) {
       seen.remove(seen.keySet().iterator().next());
     }
   }

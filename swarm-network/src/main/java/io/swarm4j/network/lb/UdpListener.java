@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 final class UdpListener implements BoundSocket, Watcher {
   private static final Logger log = LoggerFactory.getLogger(UdpListener.class);
   private static final Duration DEFAULT_IDLE = Duration.ofSeconds(60);
-  private static final int MOST_FLOWS = 16_384;
+  private static final int MAX_FLOWS = 16_384;
   private static final int DATAGRAMS_PER_TURN = 64;
   private static final int LARGEST_DATAGRAM = 65_535;
 
@@ -169,7 +169,7 @@ final class UdpListener implements BoundSocket, Watcher {
     if (target == null) {
       return null;
     }
-    int most = now.options().maxConnections() > 0 ? now.options().maxConnections() : MOST_FLOWS;
+    int most = now.options().maxConnections() > 0 ? now.options().maxConnections() : MAX_FLOWS;
     if (flows.size() >= most) {
       end(flows.values().iterator().next());
     }

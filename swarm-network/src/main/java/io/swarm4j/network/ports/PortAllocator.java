@@ -119,7 +119,7 @@ public final class PortAllocator {
   }
 
   /**
-   * Takes note of ports that a service was given in an earlier life of this object.
+   * Takes note of ports that a service was given in a previous incarnation of this object.
    *
    * @return those that another holder has, and that it therefore does not get
    */

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Swarms of one machine keep apart. The lock has a port of its own here, lest it meet others. */
+/**
+ * Swarms of one machine keep apart. The lock has a port of its own here, so that it meets no
+ * others.
+ */
 @Timeout(60)
 class LoopbackLeaseTest {
 

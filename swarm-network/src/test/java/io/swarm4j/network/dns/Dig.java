@@ -30,7 +30,7 @@ import java.util.List;
 /** Asks a name server; Netty's codec, which the server does not use, writes and reads messages. */
 final class Dig {
   private static final InetSocketAddress ANYWHERE = new InetSocketAddress("127.0.0.1", 1);
-  private static final int PATIENCE_MILLIS = 30_000;
+  private static final int TIMEOUT_MILLIS = 30_000;
 
   private Dig() {}
 
@@ -130,7 +130,7 @@ final class Dig {
 
   static Reply udp(InetSocketAddress server, InetAddress from, byte[] query) throws IOException {
     try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(from, 0))) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.send(new java.net.DatagramPacket(query, query.length, server));
       java.net.DatagramPacket packet = new java.net.DatagramPacket(new byte[65_535], 65_535);
       socket.receive(packet);
@@ -143,8 +143,8 @@ final class Dig {
 
   static Reply tcp(InetSocketAddress server, byte[] query) throws IOException {
     try (Socket socket = new Socket()) {
-      socket.setSoTimeout(PATIENCE_MILLIS);
-      socket.connect(server, PATIENCE_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.connect(server, TIMEOUT_MILLIS);
       DataOutputStream out = new DataOutputStream(socket.getOutputStream());
       out.writeShort(query.length);
       out.write(query);

@@ -33,7 +33,7 @@ class DnsServerTest {
   private final TestSwarm swarm = new TestSwarm();
   private final AddressHolders holders = new AddressHolders();
   private static final int BURST = 100;
-  private static final long MOST_GROWTH = 8L << 20;
+  private static final long MAX_GROWTH = 8L << 20;
 
   private final Discovery discovery = new Discovery(swarm::view);
   private final InetAddress here = InetAddress.getLoopbackAddress();
@@ -243,7 +243,7 @@ class DnsServerTest {
     }
     assertThat(Dig.tcp(address, good).data()).hasSize(1);
     long growth = heapInUse() - before;
-    assertThat(growth).as("bytes after %s datagrams", datagrams).isLessThan(MOST_GROWTH);
+    assertThat(growth).as("bytes after %s datagrams", datagrams).isLessThan(MAX_GROWTH);
     System.out.printf(
         "%,d datagrams and %,d connections of garbage, heap grew by %,d KiB%n",
         datagrams, connections, growth / 1024);

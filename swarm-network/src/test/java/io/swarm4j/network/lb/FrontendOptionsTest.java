@@ -237,7 +237,7 @@ class FrontendOptionsTest {
 
   private static void end(Socket client) throws IOException {
     if (client.getInputStream().read() < 0) {
-      throw new AssertionError("ended in good order");
+      throw new AssertionError("ended gracefully");
     }
   }
 }

@@ -45,7 +45,7 @@ class ProxiedAddressesTest {
           try {
             if (ProxiedAddresses.read(bytes) == null) {
               assertThat(bytes.readerIndex()).isZero();
-              assertThat(bytes.readableBytes()).isLessThan(ProxiedAddresses.LONGEST);
+              assertThat(bytes.readableBytes()).isLessThan(ProxiedAddresses.MAX_LENGTH);
             } else {
               assertThat(bytes.readerIndex()).isPositive();
               read.increment();

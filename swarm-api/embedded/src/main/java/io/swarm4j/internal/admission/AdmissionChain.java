@@ -4,9 +4,9 @@ import io.swarm4j.agent.ExecSpec;
 import io.swarm4j.assembly.internal.LeaderLink.Outcome;
 import io.swarm4j.assembly.internal.LeaderLink.Write;
 import io.swarm4j.assembly.internal.RequestContext;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Network;
@@ -38,17 +38,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admission of a manager: a request's own checks ({@link Admission}), then the links, then the
- * quotas of scopes.
+ * The admission of a manager: a request's own checks ({@link SpecValidator}), then the links, then
+ * the quotas of scopes.
  *
  * <p>Links of users never run on the control loop. A request that has changed something which they
  * have not seen is dropped, reviewed elsewhere, and run again under their verdicts. Thread-safe.
  */
 public final class AdmissionChain implements AutoCloseable {
   /** Reviews of one request; each further one means that another request came between. */
-  private static final int MOST_REVIEWS = 200;
+  private static final int MAX_REVIEWS = 200;
 
-  private final Links links;
+  private final AdmissionHooks links;
   private final NetworkAccess planes;
   private final Loop timers;
   private final Time time;
@@ -67,9 +67,9 @@ public final class AdmissionChain implements AutoCloseable {
   /** Runs a request in a transaction, and keeps nothing of it if it throws. */
   public interface Runner<T, R> extends Function<Function<Transaction, T>, CompletionStage<R>> {}
 
-  public AdmissionChain(EngineOptions options, NetworkAccess planes, Loop timers) {
+  public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
     String thread = "swarm-" + options.name() + "-admission";
-    this.links = new Links(options.admission(), options.time(), thread, timers);
+    this.links = new AdmissionHooks(options.admission(), options.time(), thread, timers);
     this.planes = planes;
     this.timers = timers;
     this.time = options.time();
@@ -156,10 +156,10 @@ public final class AdmissionChain implements AutoCloseable {
   }
 
   private <T> T withinQuotas(Transaction tx, Supplier<T> request) {
-    StoreTransaction whole = Review.whole(tx);
+    StoreTransaction whole = AdmissionRun.whole(tx);
     int start = whole.size();
     T result = request.get();
-    List<Change> changes = Review.changesSince(whole, start);
+    List<Change> changes = AdmissionRun.changesSince(whole, start);
     ScopeQuotas.check(whole, changes);
     bytes.check(whole, changes);
     return result;
@@ -169,11 +169,11 @@ public final class AdmissionChain implements AutoCloseable {
   private void recheck(State whole, Change change) {
     State state = whole.in(change.latest().scope());
     if (change.after() instanceof Service service) {
-      new Admission(state, container -> List.of(), List.of())
+      new SpecValidator(state, container -> List.of(), List.of())
           .knowing(volumes)
           .storedService((Service) change.before(), service);
     } else if (change.after() instanceof Network network) {
-      Admission.storedNetwork(state, network, planes.surroundings(state));
+      SpecValidator.storedNetwork(state, network, planes.surroundings(state));
     }
   }
 
@@ -209,20 +209,20 @@ public final class AdmissionChain implements AutoCloseable {
           .apply(tx -> withinQuotas(tx, () -> in(tx)))
           .exceptionallyCompose(
               failure ->
-                  Waiting.cause(failure) instanceof Review.Pending pending
+                  Waiting.cause(failure) instanceof AdmissionRun.Pending pending
                       ? decide(pending, reviews).thenCompose(decided -> run(reviews + 1))
                       : CompletableFuture.failedFuture(failure));
     }
 
     /** Built-in links answer within the turn, so requests keep their order. */
     private T in(Transaction tx) {
-      StoreTransaction whole = Review.whole(tx);
+      StoreTransaction whole = AdmissionRun.whole(tx);
       StoreTransaction.Savepoint start = links.areBuiltIn() ? whole.savepoint() : null;
       for (int reviews = 0; ; reviews++) {
         try {
-          return new Review(context.actor(), verdicts, !links.areBuiltIn())
+          return new AdmissionRun(context.actor(), verdicts, !links.areBuiltIn())
               .run(whole, () -> request.apply(tx), AdmissionChain.this::recheck);
-        } catch (Review.Pending pending) {
+        } catch (AdmissionRun.Pending pending) {
           if (start == null) {
             throw pending;
           }
@@ -232,9 +232,9 @@ public final class AdmissionChain implements AutoCloseable {
       }
     }
 
-    private CompletableFuture<?> decide(Review.Pending pending, int reviews) {
+    private CompletableFuture<?> decide(AdmissionRun.Pending pending, int reviews) {
       List<Proposal> asked = pending.proposals;
-      if (reviews == MOST_REVIEWS || !context.mayRetry(reviews)) {
+      if (reviews == MAX_REVIEWS || !context.mayRetry(reviews)) {
         return CompletableFuture.failedFuture(
             new ConflictException(
                 ConflictException.Kind.OUT_OF_SEQUENCE,

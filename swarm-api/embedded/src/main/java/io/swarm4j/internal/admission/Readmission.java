@@ -47,7 +47,7 @@ public final class Readmission {
         return true;
       }
       if (made instanceof Network network && present == null) {
-        Admission.newNetwork(state, network.spec(), NetworkSurroundings.NONE);
+        SpecValidator.newNetwork(state, network.spec(), NetworkSurroundings.NONE);
         return true;
       }
     } catch (SwarmException refused) {
@@ -65,7 +65,7 @@ public final class Readmission {
 
   private static void service(State state, @Nullable Service before, Service after) {
     // Which commands a machine has was judged where the request ran.
-    Admission admission = new Admission(state, container -> List.of(), List.of());
+    SpecValidator admission = new SpecValidator(state, container -> List.of(), List.of());
     if (before == null) {
       admission.newService(after.spec());
     } else if (!after.isRemoved()) {

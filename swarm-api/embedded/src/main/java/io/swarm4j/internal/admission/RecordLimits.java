@@ -11,8 +11,8 @@ import io.swarm4j.store.State;
  * memory.
  */
 public final class RecordLimits {
-  private static final int MOST_RECORDS = 100_000;
-  private static final long MOST_BYTES = 64L << 20;
+  private static final int MAX_RECORDS = 100_000;
+  private static final long MAX_BYTES = 64L << 20;
 
   private RecordLimits() {}
 
@@ -28,11 +28,11 @@ public final class RecordLimits {
     Scope scope = state.scopeNamed(record.scope());
     long quota =
         scope == null
-            ? MOST_RECORDS
-            : scope.quota().limit(ScopeQuota.Resource.RECORDS).orElse(MOST_RECORDS);
+            ? MAX_RECORDS
+            : scope.quota().limit(ScopeQuota.Resource.RECORDS).orElse(MAX_RECORDS);
     Check.of("quota")
         .that(
-            before != null || quota >= MOST_RECORDS || state.recordCount() < quota,
+            before != null || quota >= MAX_RECORDS || state.recordCount() < quota,
             "records",
             (state.recordCount() + 1) + " records",
             "at most " + quota + ", the quota of scope " + record.scope() + "; remove some first")
@@ -40,15 +40,15 @@ public final class RecordLimits {
     String named = record.kind() + " " + record.name();
     Check.of("Record")
         .that(
-            before != null || state.recordCount() < MOST_RECORDS,
+            before != null || state.recordCount() < MAX_RECORDS,
             "name",
             named,
-            "at most " + MOST_RECORDS + " records in a scope; remove some first")
+            "at most " + MAX_RECORDS + " records in a scope; remove some first")
         .that(
-            bytes <= MOST_BYTES,
+            bytes <= MAX_BYTES,
             "value",
             record.value().size() + " bytes for " + named,
-            "at most " + MOST_BYTES + " bytes in all records of a scope; remove some first")
+            "at most " + MAX_BYTES + " bytes in all records of a scope; remove some first")
         .orThrow();
   }
 }

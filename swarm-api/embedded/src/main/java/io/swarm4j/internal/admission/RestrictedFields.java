@@ -60,10 +60,10 @@ import java.util.stream.Collectors;
 /** What the restricted profile allows in each field of a spec. An instance judges one spec. */
 final class RestrictedFields {
   /** An ending task holds up the drain of its node, so it must not last. */
-  private static final Duration LONGEST_STOP = Duration.ofMinutes(5);
+  private static final Duration MAX_STOP = Duration.ofMinutes(5);
 
-  private static final Duration SHORTEST_PROBE_INTERVAL = Duration.ofMillis(100);
-  private static final int MOST_OPEN_FILES = 65536;
+  private static final Duration MIN_PROBE_INTERVAL = Duration.ofMillis(100);
+  private static final int MAX_OPEN_FILES = 65536;
 
   /** Engine API, nodes, the managers' log, relays, overlays and metrics, by default. */
   private static final Set<Integer> SWARM_PORTS = Set.of(2375, 2376, 2377, 2378, 2379, 4789, 9323);
@@ -192,7 +192,7 @@ final class RestrictedFields {
             container,
             "stopGracePeriod",
             Duration.class,
-            grace -> grace.compareTo(LONGEST_STOP) <= 0,
+            grace -> grace.compareTo(MAX_STOP) <= 0,
             "at most 5m")
         .closed(container, "sysctls", "no kernel parameters")
         .when(
@@ -202,8 +202,8 @@ final class RestrictedFields {
             limit ->
                 limit.name().equals("nofile")
                     && Math.min(limit.soft(), limit.hard()) >= 0
-                    && limit.hard() <= MOST_OPEN_FILES,
-            "only nofile, up to " + MOST_OPEN_FILES)
+                    && limit.hard() <= MAX_OPEN_FILES,
+            "only nofile, up to " + MAX_OPEN_FILES)
         .open(ContainerSpec.Ulimit.class, "name soft hard")
         .when(container, "oomScoreAdj", Integer.class, score -> score > 0, "0 or more")
         .open(HostAddress.class, "name address")
@@ -266,7 +266,7 @@ final class RestrictedFields {
               times,
               "interval startInterval",
               Duration.class,
-              time -> time.isZero() || time.compareTo(SHORTEST_PROBE_INTERVAL) >= 0,
+              time -> time.isZero() || time.compareTo(MIN_PROBE_INTERVAL) >= 0,
               "at least 100ms");
     }
   }
@@ -387,7 +387,7 @@ final class RestrictedFields {
   private static boolean isOwnSetting(Map.Entry<?, ?> label) {
     String key = label.getKey().toString();
     Duration drain = ServiceBalancing.orDefault(Map.of(key, label.getValue().toString())).drain();
-    return OWN_SETTING.matcher(key).matches() && drain.compareTo(LONGEST_STOP) <= 0;
+    return OWN_SETTING.matcher(key).matches() && drain.compareTo(MAX_STOP) <= 0;
   }
 
   private static boolean isPlainListing(List<String> command) {

@@ -66,10 +66,10 @@ final class ScopeQuotas {
         requireCountable((Service) change.before(), service);
       }
     }
-    Demand after = new Demand(state, members(Change::after));
+    QuotaUsage after = new QuotaUsage(state, members(Change::after));
     Map<Resource, Long> limits = scope.quota().limits();
     if (limits.entrySet().stream().anyMatch(most -> after.of(most.getKey()) > most.getValue())) {
-      Demand before = new Demand(state, members(Change::before));
+      QuotaUsage before = new QuotaUsage(state, members(Change::before));
       limits.forEach(
           (resource, most) -> tell(resource, most, before.of(resource), after.of(resource)));
     }
@@ -93,7 +93,8 @@ final class ScopeQuotas {
 
   /** What has no bound cannot be counted. A service from before the quota may stay as it is. */
   private void requireCountable(@Nullable Service before, Service after) {
-    boolean grows = before == null || Demand.tasks(state, after) > Demand.tasks(state, before);
+    boolean grows =
+        before == null || QuotaUsage.tasks(state, after) > QuotaUsage.tasks(state, before);
     for (Resource resource : List.of(Resource.CPU, Resource.MEMORY, Resource.TASKS)) {
       String lack = lack(after.spec(), resource);
       boolean hadIt = before != null && lack(before.spec(), resource) != null;

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.admission;
 
+import io.swarm4j.internal.cron.CronExpression;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Placement;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * by the model, because a stored spec may exceed them: it still opens, and may stay as large.
  */
 final class SpecLimits {
-  static final int MOST_ENTRIES = 1000;
+  static final int MAX_ENTRIES = 1000;
 
   private record Limit(String path, String entries, ToIntFunction<ServiceSpec> count) {}
 
@@ -34,12 +35,12 @@ final class SpecLimits {
     Check check = Check.of("ServiceSpec");
     for (Limit limit : LIMITS) {
       int count = limit.count.applyAsInt(spec);
-      if (count > MOST_ENTRIES && (present == null || count > limit.count.applyAsInt(present))) {
+      if (count > MAX_ENTRIES && (present == null || count > limit.count.applyAsInt(present))) {
         check.that(
             false,
             limit.path,
             count + " " + limit.entries,
-            "at most " + MOST_ENTRIES + " " + limit.entries + " for one service");
+            "at most " + MAX_ENTRIES + " " + limit.entries + " for one service");
       }
     }
     check.orThrow();

@@ -178,6 +178,8 @@ final class StoredBytes {
       VersionedPayload payload = VersionedNames.payload(whole.in(service.scope()), reference);
       each += payload == null ? 0 : Math.max(PAGE, payload.data().size());
     }
-    return each == 0 ? 0 : QuotaAmounts.product(Math.max(1, Demand.tasks(whole, service)), each);
+    return each == 0
+        ? 0
+        : QuotaAmounts.product(Math.max(1, QuotaUsage.tasks(whole, service)), each);
   }
 }

@@ -33,8 +33,8 @@ public final class TemplateCheck {
    */
   private static final long TRIAL_WORK = 5L * Budget.WORK;
 
-  private static final int MOST_FAULTS = 100;
-  private static final int MOST_LABELS_SHOWN = 20;
+  private static final int MAX_FAULTS = 100;
+  private static final int MAX_LABELS_SHOWN = 20;
 
   private final State state;
   private final IdentityHashMap<VersionedPayload, Template> parsed = new IdentityHashMap<>();
@@ -122,14 +122,14 @@ public final class TemplateCheck {
     }
 
     void template(String path, Supplier<Template> reader) {
-      if (budget.isExhausted() || faults.size() >= MOST_FAULTS) {
+      if (budget.isExhausted() || faults.size() >= MAX_FAULTS) {
         return;
       }
       Template template = reader.get();
       faults.addAll(template.faults(path));
       for (String label : template.labels()) {
         if (!spec.labels().containsKey(label)) {
-          List<String> some = spec.labels().keySet().stream().limit(MOST_LABELS_SHOWN).toList();
+          List<String> some = spec.labels().keySet().stream().limit(MAX_LABELS_SHOWN).toList();
           missing(path, "label " + label, "a label of the service; it has " + some);
         }
       }
@@ -147,7 +147,7 @@ public final class TemplateCheck {
     }
 
     private void missing(String path, String value, String accepted) {
-      if (faults.size() < MOST_FAULTS) {
+      if (faults.size() < MAX_FAULTS) {
         faults.add(new Fault(Fault.Code.UNKNOWN_REFERENCE, path, value, accepted));
       }
     }

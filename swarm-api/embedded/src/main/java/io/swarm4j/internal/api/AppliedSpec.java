@@ -1,7 +1,7 @@
 package io.swarm4j.internal.api;
 
-import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
@@ -17,13 +17,17 @@ import org.jspecify.annotations.Nullable;
  * @param spec what the service shall have now, as admission has left it
  * @param isAbandoned whether the spec that was asked for is of an abandoned release
  */
-record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
+public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
 
   /**
    * @param retries whether the request asks for an abandoned release to be tried again
    */
   static AppliedSpec of(
-      Service present, ServiceSpec asked, ImagePins pins, Admission admission, boolean retries) {
+      Service present,
+      ServiceSpec asked,
+      ImagePins pins,
+      SpecValidator admission,
+      boolean retries) {
     ServiceSpec abandoned = abandoned(present);
     ServiceSpec wanted =
         pins.pin(
@@ -46,7 +50,7 @@ record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
   }
 
   /** Whether a service runs, or has abandoned, the image of a spec, with or without a digest. */
-  static boolean knowsImage(Service service, ServiceSpec spec) {
+  public static boolean knowsImage(Service service, ServiceSpec spec) {
     ServiceSpec abandoned = abandoned(service);
     return hasImage(service.spec(), spec) || (abandoned != null && hasImage(abandoned, spec));
   }
@@ -67,7 +71,7 @@ record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
         : wanted;
   }
 
-  private static ServiceSpec admitted(Service present, ServiceSpec spec, Admission admission) {
+  private static ServiceSpec admitted(Service present, ServiceSpec spec, SpecValidator admission) {
     return spec.equals(present.spec()) ? spec : admission.changedService(present, spec);
   }
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A watch that resubscribes at the present revision after a gap: when it was too slow, or its
+ * A watch that resubscribes at the current revision after a gap: when it was too slow, or its
  * manager has installed a snapshot. Thread-safe.
  */
 public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * loop of the watches.
  */
 final class JobCall {
-  private static final int MOST_PARAMETER_BYTES = 4 * 1024;
+  private static final int MAX_PARAMETER_BYTES = 4 * 1024;
   private static final Duration RETRY = Duration.ofMillis(100);
 
   private final Host host;
@@ -83,12 +83,10 @@ final class JobCall {
     Check.of("Jobs")
         .duration(timeout, "timeout")
         .that(
-            bytes <= MOST_PARAMETER_BYTES,
+            bytes <= MAX_PARAMETER_BYTES,
             "parameters",
             bytes + " bytes",
-            "at most "
-                + MOST_PARAMETER_BYTES
-                + " bytes; store more elsewhere, and pass its address")
+            "at most " + MAX_PARAMETER_BYTES + " bytes; store more elsewhere, and pass its address")
         .orThrow();
     host.watches().untilClosed(call.result);
     if (!call.result.isDone()) {
@@ -122,8 +120,8 @@ final class JobCall {
                 host.state(),
                 loop,
                 host.known().revision(),
-                commit -> look(commit.after()),
-                gap -> look(host.known()));
+                commit -> check(commit.after()),
+                gap -> check(host.known()));
       }
       submit(this::start)
           .whenComplete((hindrance, failure) -> loop.execute(() -> heard(hindrance, failure)));
@@ -191,7 +189,7 @@ final class JobCall {
     }
   }
 
-  private void look(View state) {
+  private void check(View state) {
     if (result.isDone() || state.revision() < seen) {
       return;
     }

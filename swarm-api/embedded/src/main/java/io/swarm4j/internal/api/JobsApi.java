@@ -2,7 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Jobs;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.admission.CronCalendar;
+import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -41,7 +41,7 @@ public record JobsApi(Host host) implements Jobs {
   }
 
   /** Bytes of the names and values of a run's parameters. */
-  static int size(Map<String, String> parameters) {
+  public static int size(Map<String, String> parameters) {
     long bytes = 0;
     for (Map.Entry<String, String> each : parameters.entrySet()) {
       bytes += Payload.of(each.getKey()).size() + Payload.of(each.getValue()).size();
@@ -56,7 +56,7 @@ public record JobsApi(Host host) implements Jobs {
     }
   }
 
-  static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
+  public static JobRun start(Transaction tx, Service service, Map<String, String> parameters) {
     check(service, parameters);
     if (!JobWrites.mayStart(service)) {
       int allowed = service.spec().effectiveJob().concurrentRuns();
@@ -112,7 +112,7 @@ public record JobsApi(Host host) implements Jobs {
         });
   }
 
-  static Service find(State state, String job) {
+  public static Service find(State state, String job) {
     Service service = Lookup.service(state, job);
     Check.of("ServiceSpec")
         .that(

@@ -5,9 +5,10 @@ import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.compose.Stack;
 import io.swarm4j.internal.Guests;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.internal.admission.Review;
+import io.swarm4j.internal.admission.SpecValidator;
+import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Id;
@@ -53,9 +54,9 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   /** Creates a network, unless it exists with this spec. */
-  void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
+  public void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
     Network present = tx.networkNamed(spec.name());
-    if (present == null || !Review.wouldBecome(spec, present)) {
+    if (present == null || !AdmissionRun.wouldBecome(spec, present)) {
       create(tx, spec, id);
     }
   }
@@ -64,7 +65,7 @@ public record NetworksApi(Host host) implements Networks {
     NetworkSurroundings surroundings = host.network().surroundings(tx);
     boolean ofStack = spec.labels().containsKey(Stack.NAMESPACE_LABEL);
     NetworkSpec usable = ofStack ? surroundings.ofStack(tx, spec) : spec;
-    Admission.newNetwork(tx, usable, surroundings);
+    SpecValidator.newNetwork(tx, usable, surroundings);
     if (!usable.equals(spec)) {
       LOG.warn(NetworkSurroundings.otherSubnet(tx, spec));
     }

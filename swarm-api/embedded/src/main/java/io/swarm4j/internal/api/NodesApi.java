@@ -10,8 +10,8 @@ import io.swarm4j.agent.Volumes;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.LabelWarnings;
-import io.swarm4j.internal.admission.Admission;
 import io.swarm4j.internal.admission.ManagerQuorum;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.explain.LeavingTasks;
 import io.swarm4j.internal.explain.NodeStanding;
 import io.swarm4j.internal.plan.DryRun;
@@ -119,7 +119,7 @@ public record NodesApi(Host host) implements Nodes {
       return present;
     }
     if (!spec.labels().equals(present.spec().labels())) {
-      Admission.nodeLabels(spec.labels());
+      SpecValidator.nodeLabels(spec.labels());
       LabelWarnings.log("node", present.hostname(), spec.labels());
     }
     return tx.put(present.withSpec(spec));

@@ -35,7 +35,7 @@ public final class OptimisticUpdates {
    * An update of a spec {@code S} of an object {@code T}.
    *
    * @param object names what is updated
-   * @param read finds the present spec
+   * @param read finds the current spec
    * @param change the user's function
    * @param write prepares the request that stores a new spec
    */
@@ -104,7 +104,7 @@ public final class OptimisticUpdates {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** A failure of the function counts only if it was given the present spec, like a result. */
+  /** A failure of the function counts only if it was given the current spec, like a result. */
   private static <S, T> CompletionStage<Function<Transaction, T>> request(
       Update<S, T> update, @Nullable S seen, UpdateCall call) {
     if (seen == null) {
@@ -132,7 +132,7 @@ public final class OptimisticUpdates {
             + " s; this update was not stored. Try again");
   }
 
-  /** Ends a request whose function was given another spec than the present one. */
+  /** Ends a request whose function was given another spec than the current one. */
   private static final class Outdated extends RuntimeException implements Provisional {
     private static final long serialVersionUID = 1L;
     private final transient Object present;

@@ -101,7 +101,7 @@ final class OutcomeWait {
 
   private void follow() {
     View first = host.known();
-    look();
+    check();
     if (!result.isDone()) {
       watch = host.watches().watch(first.revision(), this::matters, new Follower());
     }
@@ -117,7 +117,7 @@ final class OutcomeWait {
   private final class Follower implements ChangeFeed.Listener {
     @Override
     public void changed(Commit commit, List<Change> changes) {
-      look();
+      check();
     }
 
     @Override
@@ -130,7 +130,7 @@ final class OutcomeWait {
     return host.present(view, view.service(id), steady);
   }
 
-  private void look() {
+  private void check() {
     if (confirming || result.isDone()) {
       return;
     }
@@ -156,7 +156,7 @@ final class OutcomeWait {
     }
     boolean soon = !host.state().isLed() || (deadEnd != null && deadEnd.isNear());
     Duration wait = soon ? AGAIN : untilNext(view);
-    next = wait == null ? Timer.NONE : loop.schedule(wait, this::look);
+    next = wait == null ? Timer.NONE : loop.schedule(wait, this::check);
   }
 
   /** The state that was judged is in force for traffic, too, if it still is the same. */
@@ -168,7 +168,7 @@ final class OutcomeWait {
     } else if (late) {
       timeIsOver();
     } else {
-      look();
+      check();
     }
   }
 

@@ -2,8 +2,8 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Rebalance;
 import io.swarm4j.RebalancePlan;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.plan.RebalancePlanner;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Rebalancing;
@@ -22,7 +22,7 @@ public record RebalanceApi(Host host) implements Rebalance {
   }
 
   private RebalancePlan plan(State state) {
-    EngineOptions options = host.options();
+    SwarmOptions options = host.options();
     return RebalancePlanner.plan(state, options.placement(), host.now());
   }
 

@@ -7,12 +7,14 @@ import io.swarm4j.Stacks.Leftovers;
 import io.swarm4j.Swarm;
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.compose.Stack;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.records.RecordsApi;
+import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeSpec;
@@ -77,7 +79,7 @@ public final class Registers implements RegisterClient {
     Loop loop = time.newLoop("registers");
     Host host =
         new Host(
-            EngineOptions.named("registers", time).build(), loop, state, nodes, NetworkAccess.NONE);
+            SwarmOptions.named("registers", time).build(), loop, state, nodes, NetworkAccess.NONE);
     return new Registers(
         Swarm.on(host),
         node,

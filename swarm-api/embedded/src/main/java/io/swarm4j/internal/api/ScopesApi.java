@@ -61,7 +61,7 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   }
 
   /** Creates a scope, or changes its quota. */
-  static void apply(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
+  public static void apply(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
     Scope present = tx.scopeNamed(name);
     if (present == null || present.isRemoved()) {
       create(tx, name, quota, id);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Balances a manager's own connections over the ready tasks of a service. Thread-safe. */
 final class ServiceConnections {
   private static final int HIGHEST_PORT = 65_535;
-  private static final int MOST_ATTEMPTS = 5;
+  private static final int MAX_ATTEMPTS = 5;
 
   /** A prime, so that its multiples reach each position of a round once. */
   private static final int STRIDE = 10_037;
@@ -106,7 +106,7 @@ final class ServiceConnections {
       turns.keySet().removeIf(id -> Confinement.whole(view).service(id) == null);
     }
     Collections.rotate(ready, -indexOf(turn, List.copyOf(weights.values())));
-    return ready.subList(0, Math.min(ready.size(), MOST_ATTEMPTS));
+    return ready.subList(0, Math.min(ready.size(), MAX_ATTEMPTS));
   }
 
   /** Whose turn it is; each has as many turns in a round as its weight says, spread over it. */

@@ -16,6 +16,7 @@ import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.ReferenceWarnings;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.plan.DryRun;
+import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;
@@ -98,7 +99,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
         pins -> host.submit(context, tx -> applied(tx, spec, pins, host.ids()::service, false)));
   }
 
-  Service applied(
+  public Service applied(
       Transaction tx, ServiceSpec spec, ImagePins pins, Supplier<ServiceId> id, boolean retries) {
     Service present = tx.serviceNamed(spec.name());
     if (present == null) {
@@ -110,7 +111,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
   }
 
   /** See {@link io.swarm4j.SwarmTransaction#autoscale}. */
-  void autoscale(Transaction tx, Service present, int replicas) {
+  public void autoscale(Transaction tx, Service present, int replicas) {
     ServiceSpec wanted = scaled(present.spec(), replicas);
     if (wanted.equals(present.spec())) {
       return;

@@ -6,10 +6,10 @@ import io.swarm4j.compose.ComposeException;
 import io.swarm4j.compose.ComposeFault;
 import io.swarm4j.compose.ExternalReference;
 import io.swarm4j.compose.Stack;
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.AdmissionRun;
 import io.swarm4j.internal.admission.ImagePins;
 import io.swarm4j.internal.admission.NetworkSurroundings;
-import io.swarm4j.internal.admission.Review;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.ChangePolicy;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Config;
@@ -45,7 +45,7 @@ import java.util.stream.Collectors;
 final class StackDeployment {
   private final Transaction tx;
   private final Ids ids;
-  private final Admission admission;
+  private final SpecValidator admission;
   private final NetworkSurroundings surroundings;
   private final Stack stack;
   private final ImagePins pins;
@@ -63,7 +63,7 @@ final class StackDeployment {
   StackDeployment(
       Transaction tx,
       Ids ids,
-      Admission admission,
+      SpecValidator admission,
       NetworkSurroundings surroundings,
       Stack stack,
       ImagePins pins) {
@@ -161,7 +161,9 @@ final class StackDeployment {
       }
       Check.of("NetworkSpec")
           .that(
-              otherSubnet || present.spec().equals(wanted) || Review.wouldBecome(spec, present),
+              otherSubnet
+                  || present.spec().equals(wanted)
+                  || AdmissionRun.wouldBecome(spec, present),
               Fault.Code.UNSUPPORTED,
               "",
               spec,
@@ -171,7 +173,7 @@ final class StackDeployment {
       unchanged.add("network " + spec.name());
       return;
     }
-    Admission.newNetwork(tx, spec, surroundings);
+    SpecValidator.newNetwork(tx, spec, surroundings);
     tx.put(Network.create(ids.network(), spec));
     created.add("network " + spec.name());
   }
@@ -203,7 +205,7 @@ final class StackDeployment {
   }
 
   private <T extends StoreObject & VersionedPayload> PayloadVersion put(T payload) {
-    collect(payload.which().name(), () -> Admission.payload(payload));
+    collect(payload.which().name(), () -> SpecValidator.payload(payload));
     tx.put(payload);
     return payload.which();
   }
@@ -267,7 +269,7 @@ final class StackDeployment {
       boolean fits =
           address == null
               || network == null
-              || Admission.pools(network).stream()
+              || SpecValidator.pools(network).stream()
                   .anyMatch(pool -> pool.subnet().contains(address));
       usable.add(
           fits

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * @param services those whose tasks must end first, some of which an earlier removal may have left
  * @param rest what there was besides when the removal began
  */
-record StackRemoval(String stack, List<Service> services, List<Id> rest) {
+public record StackRemoval(String stack, List<Service> services, List<Id> rest) {
   private static final Logger LOG = LoggerFactory.getLogger(StackRemoval.class);
 
   /**
@@ -77,7 +77,7 @@ record StackRemoval(String stack, List<Service> services, List<Id> rest) {
   }
 
   /** For each network, secret and config that these services need, one of them. */
-  static Map<Id, Service> users(State state, List<Service> services) {
+  public static Map<Id, Service> users(State state, List<Service> services) {
     Map<Id, Service> users = new HashMap<>();
     for (Service service : services) {
       for (ServiceSpec spec : ServiceWrites.neededSpecs(service)) {

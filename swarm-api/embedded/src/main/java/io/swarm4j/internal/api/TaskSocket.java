@@ -41,7 +41,7 @@ final class TaskSocket extends SocketImpl {
   private static final int CHUNK = 32 * 1024;
 
   /** Virtual time would pass for ever. */
-  private static final Duration LONGEST_VIRTUAL_WAIT = Duration.ofMinutes(1);
+  private static final Duration MAX_VIRTUAL_WAIT = Duration.ofMinutes(1);
 
   private final Time time;
   private final ReentrantLock lock = new ReentrantLock();
@@ -78,7 +78,7 @@ final class TaskSocket extends SocketImpl {
       Duration limit)
       throws IOException {
     TaskSocket impl = new TaskSocket(time);
-    impl.stream = streams.open(node, request, CREDIT, impl::hear);
+    impl.stream = streams.open(node, request, CREDIT, impl::handle);
     try {
       impl.awaitAccept(limit);
     } catch (IOException refused) {
@@ -104,7 +104,7 @@ final class TaskSocket extends SocketImpl {
     }
   }
 
-  private void hear(FromTask part) {
+  private void handle(FromTask part) {
     change(
         () -> {
           if (part instanceof FromTask.Connected) {
@@ -124,7 +124,7 @@ final class TaskSocket extends SocketImpl {
         });
   }
 
-  /** Nothing is sent under the lock: a stream calls {@link #hear} under its own. */
+  /** Nothing is sent under the lock: a stream calls {@link #handle} under its own. */
   private void change(Runnable step) {
     lock.lock();
     try {
@@ -138,7 +138,7 @@ final class TaskSocket extends SocketImpl {
   /** Waits, under the lock; a limit of zero is none. Returns whether the condition holds. */
   private boolean await(BooleanSupplier condition, Duration limit) throws IOException {
     if (time instanceof VirtualTime virtual) {
-      virtual.runUntil(condition, limit.isZero() ? LONGEST_VIRTUAL_WAIT : limit);
+      virtual.runUntil(condition, limit.isZero() ? MAX_VIRTUAL_WAIT : limit);
       return condition.getAsBoolean();
     }
     try {

@@ -1,5 +1,6 @@
 package io.swarm4j.internal.api;
 
+import io.swarm4j.internal.records.ControllerCall;
 import io.swarm4j.model.ConflictException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +32,7 @@ public final class UpdateCall {
   }
 
   /** Calls the function of a transaction on this thread. */
-  void run(Runnable function) {
+  public void run(Runnable function) {
     apply(
         same -> {
           function.run();
@@ -41,7 +42,7 @@ public final class UpdateCall {
   }
 
   /** Sends the requests that the function has made if the update was stored, or else fails them. */
-  void end(boolean stored) {
+  public void end(boolean stored) {
     deferred.forEach(gate -> gate.complete(stored));
   }
 

@@ -2,8 +2,8 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Rotation;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.admission.Admission;
-import io.swarm4j.internal.admission.Review;
+import io.swarm4j.internal.admission.AdmissionRun;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.NotFoundException;
@@ -81,10 +81,10 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   }
 
   /** Creates it, or adds a version unless the latest one has this spec. */
-  void apply(Transaction tx, S spec, Ids ids) {
+  public void apply(Transaction tx, S spec, Ids ids) {
     T last = latest(tx, nameOf(spec));
     S wanted = last == null ? spec : inStack(spec, StackOwnership.of(last));
-    if (last == null || !Review.wouldBecome(wanted, last)) {
+    if (last == null || !AdmissionRun.wouldBecome(wanted, last)) {
       put(tx, wanted, last, ids);
     }
   }
@@ -93,7 +93,7 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   @SuppressWarnings("unchecked") // withMeta returns the type that it is called on
   private T put(Transaction tx, S spec, @Nullable T last, Ids ids) {
     T made = make(spec, last == null ? 1 : last.which().version() + 1, ids);
-    Admission.payload(made);
+    SpecValidator.payload(made);
     return tx.put(
         last == null ? made : (T) made.withMeta(made.meta().ownedBy(last.meta().owner())));
   }

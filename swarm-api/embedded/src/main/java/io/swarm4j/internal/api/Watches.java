@@ -60,12 +60,12 @@ public final class Watches {
   }
 
   /** Where listeners and conditions of users are called: each call may block. */
-  Executor callbacks() {
+  public Executor callbacks() {
     return callbacks;
   }
 
   /** Where the swarm's own watchers and timers run; never code of users. */
-  Loop loop() {
+  public Loop loop() {
     return loop;
   }
 

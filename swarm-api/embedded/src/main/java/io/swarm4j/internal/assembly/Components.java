@@ -1,11 +1,11 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.assembly.internal.ManagerAssembly;
-import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
-import io.swarm4j.internal.api.Owners;
-import io.swarm4j.internal.api.Receipts;
+import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.internal.network.ManagerNetwork;
+import io.swarm4j.internal.records.Owners;
+import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.internal.workers.DeclaredServices;
 import io.swarm4j.network.allocator.Allocator;
 import io.swarm4j.network.allocator.AllocatorOptions;

@@ -16,13 +16,13 @@ import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.internal.ArtifactVersions;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.ProgramImages;
 import io.swarm4j.internal.StateAccess;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Uninterruptibly;
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.internal.api.ClusterApi;
 import io.swarm4j.internal.api.UsageApi;
 import io.swarm4j.internal.explain.Sentences;
@@ -92,11 +92,11 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private static final Duration LEADERLESS = Duration.ofSeconds(10);
 
   /** How long the sockets of a halted node are kept open at most. */
-  private static final Duration LONGEST_SILENCE = Duration.ofHours(1);
+  private static final Duration MAX_SILENCE = Duration.ofHours(1);
 
-  private static final Duration LOOK = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private final EngineOptions options;
+  private final SwarmOptions options;
   private final Closeables resources = new Closeables();
   private final @Nullable FaultInjection faults;
   private final Members members;
@@ -114,7 +114,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private int lastAddress;
   private volatile boolean closed;
 
-  private EmbeddedCluster(EngineOptions options) {
+  private EmbeddedCluster(SwarmOptions options) {
     this.options = options;
     this.faults =
         options.faults()
@@ -137,7 +137,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /** Starts a swarm; what was started is closed again if that fails. */
-  public static EmbeddedCluster start(EngineOptions options) {
+  public static EmbeddedCluster start(SwarmOptions options) {
     ArtifactVersions.check();
     EmbeddedCluster swarm = new EmbeddedCluster(options);
     try {
@@ -247,8 +247,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Nodes of an earlier life of the swarm may have another role now; managers that are not started
-   * any more are none.
+   * Nodes of a previous incarnation of the swarm may have another role now; managers that are not
+   * started any more are none.
    */
   private void assignRoles(Transaction tx) {
     Map<String, NodeRole> roles = new TreeMap<>();
@@ -355,7 +355,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
         return known.id();
       }
     }
-    NodeSpec spec = NodeSpec.of(node.role()).withLabels(Admission.nodeLabels(node.labels()));
+    NodeSpec spec = NodeSpec.of(node.role()).withLabels(SpecValidator.nodeLabels(node.labels()));
     Node.ManagerStatus status = new Node.ManagerStatus(localNodes.isEmpty(), true, address);
     return tx.put(
             AgentAssembly.newNode(
@@ -425,7 +425,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (!members.isBetweenLeaders() || MonotonicTime.now(options.time()).isAfter(deadline)) {
       led.complete(null);
     } else {
-      agentLoop.schedule(LOOK, () -> awaitLeader(led, deadline));
+      agentLoop.schedule(POLL_INTERVAL, () -> awaitLeader(led, deadline));
     }
   }
 
@@ -498,7 +498,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
       halted.occupyPublishedPorts(known(), node.address);
     }
     host.watches()
-        .awaitAsync(halted::release, LONGEST_SILENCE)
+        .awaitAsync(halted::release, MAX_SILENCE)
         .whenComplete((done, failure) -> halted.close());
     network.forget(node.options);
     return true;

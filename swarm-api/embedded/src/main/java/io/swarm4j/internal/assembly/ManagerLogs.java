@@ -1,6 +1,6 @@
 package io.swarm4j.internal.assembly;
 
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.faults.FaultInjection;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.Log;
@@ -26,7 +26,7 @@ final class ManagerLogs {
 
   private ManagerLogs() {}
 
-  static List<? extends Log> of(EngineOptions options, @Nullable FaultInjection faults) {
+  static List<? extends Log> of(SwarmOptions options, @Nullable FaultInjection faults) {
     return of(options, options.dataDirectory() == null ? null : replication(), faults);
   }
 
@@ -42,9 +42,7 @@ final class ManagerLogs {
    *     where nothing is kept
    */
   static List<? extends Log> of(
-      EngineOptions options,
-      @Nullable ReplicatedLogs replication,
-      @Nullable FaultInjection faults) {
+      SwarmOptions options, @Nullable ReplicatedLogs replication, @Nullable FaultInjection faults) {
     List<String> managers = options.managers();
     Path directory = options.dataDirectory();
     if (directory == null) {

@@ -2,7 +2,7 @@ package io.swarm4j.internal.assembly;
 
 import io.swarm4j.assembly.internal.ManagerAssembly;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.time.VirtualTime;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Shuts the managers of this JVM down together; one after the other, each would lead for a moment.
  */
-record MemberGroup(EngineOptions options, List<ManagerAssembly> members) implements AutoCloseable {
+record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberGroup.class);
   private static final Duration REST_LIMIT = Duration.ofSeconds(2);
 

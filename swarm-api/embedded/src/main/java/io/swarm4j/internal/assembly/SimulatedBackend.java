@@ -5,12 +5,12 @@ import io.swarm4j.agent.Runtime;
 import io.swarm4j.agent.protocol.NodeStreams;
 import io.swarm4j.assembly.internal.RequestContext;
 import io.swarm4j.dispatcher.Manager;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
 import io.swarm4j.internal.NodeAccess;
 import io.swarm4j.internal.StateAccess;
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.NodeId;
@@ -40,8 +40,8 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
   /** Takes over a swarm that runs. */
   public static Host host(SimulatedCluster cluster, List<io.swarm4j.Admission> admission) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
-    EngineOptions options =
-        EngineOptions.named("simulated", cluster.time())
+    SwarmOptions options =
+        SwarmOptions.named("simulated", cluster.time())
             .admission(admission)
             .startTimeout(Duration.ofMinutes(1))
             .build();
@@ -100,7 +100,7 @@ public final class SimulatedBackend implements StateAccess, NodeAccess {
                   + node.name()
                   + " as a worker, or start the swarm with more managers"));
     }
-    return cluster.addWorker(node.name(), Admission.nodeLabels(node.labels()));
+    return cluster.addWorker(node.name(), SpecValidator.nodeLabels(node.labels()));
   }
 
   @Override

@@ -3,12 +3,12 @@ package io.swarm4j.internal.assembly;
 import io.swarm4j.Records;
 import io.swarm4j.SwarmTransaction;
 import io.swarm4j.assembly.internal.SimulatedPlatform;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
 import io.swarm4j.internal.NetworkAccess;
-import io.swarm4j.internal.api.ControllerHost;
-import io.swarm4j.internal.api.RecordsApi;
-import io.swarm4j.internal.api.TransactCall;
+import io.swarm4j.internal.SwarmOptions;
+import io.swarm4j.internal.records.ControllerHost;
+import io.swarm4j.internal.records.RecordsApi;
+import io.swarm4j.internal.records.TransactCall;
 import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.Service;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 
 /** The program of the simulator's story about transactions, and what must hold of its records. */
 public final class StoryPlatform implements SimulatedPlatform {
-  private static final int MOST_APPS = 2;
+  private static final int MAX_APPS = 2;
   private static final Records.Codec<Integer> NUMBER =
       Records.Codec.of(
           number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array(),
@@ -42,7 +42,7 @@ public final class StoryPlatform implements SimulatedPlatform {
   private final Records<Integer> commits;
 
   public StoryPlatform(Time time, ReplicaBackend backend) {
-    EngineOptions options = EngineOptions.named("platform", time).build();
+    SwarmOptions options = SwarmOptions.named("platform", time).build();
     this.loop = time.newLoop("platform");
     this.host = new Host(options, loop, backend, backend, NetworkAccess.NONE).confined();
     this.accounts = new RecordsApi<>(host, "account", NUMBER);
@@ -68,7 +68,7 @@ public final class StoryPlatform implements SimulatedPlatform {
         request,
         tx -> {
           Map<String, Integer> present = tx.list(apps);
-          if (present.containsKey(app) || present.size() < MOST_APPS) {
+          if (present.containsKey(app) || present.size() < MAX_APPS) {
             tx.put(apps, app, release);
             tx.apply(NetworkSpec.overlay(app)).ownedBy(apps, app);
           }
@@ -122,7 +122,7 @@ public final class StoryPlatform implements SimulatedPlatform {
     view.networks().stream()
         .filter(network -> network.meta().owner() != null)
         .forEach(network -> networks.add(network.name()));
-    if (apps.size() > MOST_APPS
+    if (apps.size() > MAX_APPS
         || !networks.containsAll(apps.keySet())
         || (atRest && networks.size() > apps.size())) {
       wrong.add("apps " + apps + " have the networks " + networks);

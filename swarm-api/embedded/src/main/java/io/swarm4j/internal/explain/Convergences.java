@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param view the committed state
  * @param ports published ports that are not open
  * @param placement how tasks are placed
- * @param now the present time
+ * @param now the current time
  * @param steady how long a task has to run before it counts
  */
 public record Convergences(
@@ -234,10 +234,10 @@ public record Convergences(
 
   private List<Problem> problems(Service service) {
     List<Problem> problems =
-        new ArrayList<>(Troubles.of(view, service, ports, placement, now, steady));
+        new ArrayList<>(ServiceProblems.of(view, service, ports, placement, now, steady));
     Service job = awaitedJob(service);
     if (job != null) {
-      problems.addAll(Troubles.of(view, job, List.of(), placement, now, Duration.ZERO));
+      problems.addAll(ServiceProblems.of(view, job, List.of(), placement, now, Duration.ZERO));
     }
     return problems;
   }
@@ -310,7 +310,7 @@ public record Convergences(
   /** What is worth knowing of a service that has converged. */
   private List<Problem> remarks(Service service) {
     List<Problem> all = new ArrayList<>(VolumeStanding.awayFromData(view, service));
-    all.addAll(Troubles.stopping(view, service));
+    all.addAll(ServiceProblems.stopping(view, service));
     return all;
   }
 

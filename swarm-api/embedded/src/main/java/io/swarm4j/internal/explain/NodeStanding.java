@@ -22,7 +22,7 @@ import java.util.List;
  * @param view the committed state
  * @param ports published ports that are not open
  * @param placement how tasks are placed
- * @param now the present time
+ * @param now the current time
  */
 public record NodeStanding(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now) {

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /** Tells why no node takes a task, in words that name what would have to change. */
 public final class Obstacles {
-  private static final int MOST_NAMES = 3;
+  private static final int MAX_NAMES = 3;
 
   private final View view;
   private final PlacementModels placement;
@@ -120,10 +120,10 @@ public final class Obstacles {
 
   static String names(List<Node> nodes) {
     String first =
-        nodes.stream().limit(MOST_NAMES).map(Node::hostname).collect(Collectors.joining(", "));
-    return nodes.size() <= MOST_NAMES
+        nodes.stream().limit(MAX_NAMES).map(Node::hostname).collect(Collectors.joining(", "));
+    return nodes.size() <= MAX_NAMES
         ? first
-        : first + " and " + (nodes.size() - MOST_NAMES) + " more";
+        : first + " and " + (nodes.size() - MAX_NAMES) + " more";
   }
 
   /** {@code 4 GiB free (most: 2.1 GiB on w1)}. */

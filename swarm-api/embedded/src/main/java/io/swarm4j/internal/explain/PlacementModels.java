@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PlacementModels {
   /** Readers that explain at the same time each have a view of their own. */
-  private static final int MOST_VIEWS = 4;
+  private static final int MAX_VIEWS = 4;
 
   private final PlacementOptions options;
   private final Map<View, SoftReference<Model>> models = new WeakHashMap<>();
@@ -101,7 +101,7 @@ public final class PlacementModels {
     SoftReference<Model> cached = models.get(view);
     Model model = cached == null ? null : cached.get();
     if (model == null) {
-      if (models.size() >= MOST_VIEWS) {
+      if (models.size() >= MAX_VIEWS) {
         models.keySet().stream()
             .min(Comparator.comparingLong(View::revision))
             .ifPresent(models::remove);

@@ -20,10 +20,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a service that is no job, counted against its present spec.
+ * The tasks of a service that is no job, counted against its current spec.
  *
  * @param wanted how many there shall be
- * @param running those that run the present spec and are ready
+ * @param running those that run the current spec and are ready
  * @param completed those that have done their work and are not to run again
  * @param givenUp those that failed and that the restart policy does not want to try again
  * @param changing whether others are still to come or to go
@@ -136,7 +136,7 @@ public record Tally(
         && provenAt(view, service, slot, MOMENT).isAfter(now);
   }
 
-  /** Whether the task at an index of its slot ran the present release and ended by itself. */
+  /** Whether the task at an index of its slot ran the current release and ended by itself. */
   private static boolean hasCrashed(View view, Service service, List<Task> slot, int index) {
     Task task = index < 0 ? null : slot.get(index);
     return task != null
@@ -158,7 +158,7 @@ public record Tally(
         : heard.plus(steady);
   }
 
-  /** Whether a task serves as the present spec wants it. */
+  /** Whether a task serves as the current spec wants it. */
   static boolean runs(View view, Service service, Task task) {
     return serves(view, task) && !OutdatedTasks.isOutdated(view, service, task);
   }

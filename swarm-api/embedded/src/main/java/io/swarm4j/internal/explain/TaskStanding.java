@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param view the committed state
  * @param placement how tasks are placed
- * @param now the present time
+ * @param now the current time
  */
 public record TaskStanding(View view, PlacementModels placement, Instant now) {
 

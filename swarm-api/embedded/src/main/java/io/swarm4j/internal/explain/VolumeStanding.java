@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Explains volumes, and what they mean for tasks. */
 public final class VolumeStanding {
-  private static final int MOST_NAMES = 5;
+  private static final int MAX_NAMES = 5;
   private static final String REMEDY =
       "to start without the data, release the volume or set the label"
           + " swarm4j.moves.local-data=prefers";
@@ -49,7 +49,7 @@ public final class VolumeStanding {
     }
     volume.claims().stream()
         .filter(claim -> claim.movedBy() != null)
-        .limit(MOST_NAMES)
+        .limit(MAX_NAMES)
         .forEach(claim -> problems.add(claim + " has left earlier data on " + claim.formerHome()));
     return new Account(
         volume.name(),
@@ -67,11 +67,11 @@ public final class VolumeStanding {
 
   private static String names(Stream<String> all) {
     List<String> names = all.distinct().sorted().toList();
-    return names.size() <= MOST_NAMES
+    return names.size() <= MAX_NAMES
         ? String.join(", ", names)
-        : String.join(", ", names.subList(0, MOST_NAMES))
+        : String.join(", ", names.subList(0, MAX_NAMES))
             + " and "
-            + (names.size() - MOST_NAMES)
+            + (names.size() - MAX_NAMES)
             + " more";
   }
 

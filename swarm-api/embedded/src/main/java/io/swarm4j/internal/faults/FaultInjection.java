@@ -139,7 +139,7 @@ public final class FaultInjection implements AutoCloseable {
     return present == null ? names : present.behind(names);
   }
 
-  /** Lets frozen tasks run again, so that they can stop in good order, and takes no more faults. */
+  /** Lets frozen tasks run again, so that they can stop gracefully, and takes no more faults. */
   public void prepareToClose() {
     api.close();
   }

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /** Turns faults into rules, signals and stopped nodes, one call at a time. */
 final class FaultsApi implements Faults {
   private static final Logger LOG = LoggerFactory.getLogger(FaultsApi.class);
-  private static final Duration LONGEST_LATENCY = Duration.ofHours(1);
+  private static final Duration MAX_LATENCY = Duration.ofHours(1);
 
   private final Waiting waiting;
   private final Supplier<View> views;
@@ -391,7 +391,7 @@ final class FaultsApi implements Faults {
       Check.of("Faults.latency").present(oneWay, "oneWay").orThrow();
       Check.of("Faults.latency")
           .that(
-              !oneWay.isNegative() && oneWay.compareTo(LONGEST_LATENCY) <= 0,
+              !oneWay.isNegative() && oneWay.compareTo(MAX_LATENCY) <= 0,
               "oneWay",
               oneWay,
               "zero to one hour")

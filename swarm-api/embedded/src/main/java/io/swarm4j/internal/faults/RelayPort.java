@@ -29,10 +29,10 @@ final class RelayPort implements RelayLoop.Relay {
   private static final int FILLERS = 2;
 
   /** How often a silent port looks whether its destination has a task that can be reached. */
-  private static final Duration LOOK = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** How long a port for one connection waits for it. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final RelayLoop loop;
   private final ServerSocketChannel listener;
@@ -78,7 +78,7 @@ final class RelayPort implements RelayLoop.Relay {
   static RelayPort single(RelayLoop loop, StreamRelay relay) throws IOException {
     RelayPort port = new RelayPort(loop, 1, () -> relay, () -> false);
     port.only = relay;
-    port.expiry = loop.now().plus(PATIENCE);
+    port.expiry = loop.now().plus(TIMEOUT);
     return port.start();
   }
 
@@ -96,7 +96,7 @@ final class RelayPort implements RelayLoop.Relay {
     if (silent.getAsBoolean()) {
       fill();
       loop.await(listener, 0, this);
-      loop.isDue(loop.now().plus(LOOK));
+      loop.isDue(loop.now().plus(POLL_INTERVAL));
       return;
     }
     loop.await(listener, SelectionKey.OP_ACCEPT, this);

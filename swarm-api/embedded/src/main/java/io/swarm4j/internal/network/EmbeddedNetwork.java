@@ -5,8 +5,8 @@ import io.swarm4j.NodeOptions;
 import io.swarm4j.RuntimeFactory;
 import io.swarm4j.agent.NameResolver;
 import io.swarm4j.agent.PortMap;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.NetworkAccess;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.admission.NetworkSurroundings;
 import io.swarm4j.model.Ip;
 import io.swarm4j.model.NetworkId;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * those that come with their runtimes. Thread-safe once it is started.
  */
 public final class EmbeddedNetwork extends UserSpaceNetwork {
-  private final EngineOptions options;
+  private final SwarmOptions options;
   private final Supplier<View> views;
   private final Discovery discovery;
   private final NodeNetworks nodeNetworks;
@@ -50,7 +50,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   private volatile AddressPlan addresses = AddressPlan.none();
 
   /** Carries nothing before {@link #start}. Blocks while the routes of hosts are read. */
-  public EmbeddedNetwork(EngineOptions options, Loop loop, Supplier<View> views) {
+  public EmbeddedNetwork(SwarmOptions options, Loop loop, Supplier<View> views) {
     super(options.name());
     this.options = options;
     this.views = views;
@@ -63,17 +63,17 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /** The data planes that the runtimes of a swarm's first nodes bring. */
-  public static List<NodeNetwork> ofFirstNodes(EngineOptions options) {
+  public static List<NodeNetwork> ofFirstNodes(SwarmOptions options) {
     return options.nodes().stream().flatMap(node -> Stream.ofNullable(of(options, node))).toList();
   }
 
-  private static @Nullable NodeNetwork of(EngineOptions options, NodeOptions node) {
+  private static @Nullable NodeNetwork of(SwarmOptions options, NodeOptions node) {
     RuntimeFactory runtime = options.runtimeFor(node);
     return runtime == null ? null : runtime.network();
   }
 
   /** What the allocator of a swarm has to know. Blocks while the routes of hosts are read. */
-  public static AllocatorOptions allocation(EngineOptions options) {
+  public static AllocatorOptions allocation(SwarmOptions options) {
     List<NodeNetwork> planes = ofFirstNodes(options);
     return AllocatorOptions.DEFAULT
         .withAddressForEveryTask(options.network() && planes.isEmpty())

@@ -64,7 +64,7 @@ public final class NodeNetworks implements ManagerNetwork {
         List.of());
   }
 
-  /** Reads the routes of the hosts of the present nodes. Blocks. */
+  /** Reads the routes of the hosts of the current nodes. Blocks. */
   public NodeNetworks survey() {
     surroundings = around(List.copyOf(byNode.values()));
     return this;

@@ -9,9 +9,8 @@ import io.swarm4j.ServicePlan;
 import io.swarm4j.ServicePlan.Action;
 import io.swarm4j.ServicePlan.Kind;
 import io.swarm4j.ServicePlan.Step;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.Waiting;
-import io.swarm4j.internal.api.Receipts;
 import io.swarm4j.internal.assembly.Components;
 import io.swarm4j.internal.explain.Convergences;
 import io.swarm4j.internal.explain.LeavingTasks;
@@ -19,6 +18,7 @@ import io.swarm4j.internal.explain.PlacementModels;
 import io.swarm4j.internal.explain.Sentences;
 import io.swarm4j.internal.explain.Tally;
 import io.swarm4j.internal.network.EmbeddedNetwork;
+import io.swarm4j.internal.records.Receipts;
 import io.swarm4j.model.Drain;
 import io.swarm4j.model.FieldChange;
 import io.swarm4j.model.Node;
@@ -89,7 +89,7 @@ public final class DryRun implements AutoCloseable {
     }
   }
 
-  public DryRun(View start, EngineOptions options) {
+  public DryRun(View start, SwarmOptions options) {
     this.start = start;
     this.placement = new PlacementModels(options.placement());
     time = new VirtualTime(start.revision(), options.time().now());

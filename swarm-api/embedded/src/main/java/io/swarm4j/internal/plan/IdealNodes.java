@@ -31,19 +31,19 @@ final class IdealNodes implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    tx.nodes().forEach(node -> tx.tasksOn(node.id()).forEach(this::hear));
+    tx.nodes().forEach(node -> tx.tasksOn(node.id()).forEach(this::handle));
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     for (Change change : changes) {
       if (change.after() instanceof Task task) {
-        hear(task);
+        handle(task);
       }
     }
   }
 
-  private void hear(Task task) {
+  private void handle(Task task) {
     if (!task.state().isBefore(TaskState.ASSIGNED) && task.state().isBefore(goal(task))) {
       if (told.isEmpty()) {
         control.after(MOMENT, this::obey);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the newer ones.
  */
 final class Candidates {
-  private static final int MOST_REMEMBERED = 16;
+  private static final int MAX_REMEMBERED = 16;
 
   private final Map<String, Declaration> declared = new LinkedHashMap<>();
   private final Set<String> runnable = new HashSet<>();
@@ -57,7 +57,7 @@ final class Candidates {
     seen.remove(newest.fingerprint());
     seen.add(newest.fingerprint()); // after a downgrade, what was given up is the old one
     for (String old : List.copyOf(seen)) {
-      if (seen.size() > MOST_REMEMBERED && !declared.containsKey(old)) {
+      if (seen.size() > MAX_REMEMBERED && !declared.containsKey(old)) {
         seen.remove(old);
       }
     }

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.workers;
 
-import io.swarm4j.formation.internal.Seats;
-import io.swarm4j.internal.admission.Admission;
+import io.swarm4j.formation.internal.MemberReplacement;
+import io.swarm4j.internal.admission.SpecValidator;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Node;
@@ -76,13 +76,13 @@ public final class DeclaredServices implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    look(tx);
+    check(tx);
   }
 
   @Override
   public void reconcile(List<Change> changes, Transaction tx) {
     if (changes.stream().anyMatch(this::matters)) {
-      look(tx);
+      check(tx);
     }
   }
 
@@ -99,7 +99,7 @@ public final class DeclaredServices implements Reconciler {
             || (!refusals.isEmpty() && !(change.latest() instanceof Task)));
   }
 
-  private void look(Transaction tx) {
+  private void check(Transaction tx) {
     Map<String, Candidates> declared = declarations(tx);
     List<Service> workers =
         tx.in(Scope.DEFAULT).services().stream()
@@ -138,7 +138,7 @@ public final class DeclaredServices implements Reconciler {
     Map<NodeId, Absence> absent = new HashMap<>();
     Set<Payload> ofManagers = new HashSet<>();
     for (Node node : tx.nodes()) {
-      if (node.role() == Node.NodeRole.MANAGER || Seats.isReplaced(tx, node.id())) {
+      if (node.role() == Node.NodeRole.MANAGER || MemberReplacement.isReplaced(tx, node.id())) {
         ofManagers.addAll(node.description().declared());
       }
     }
@@ -183,7 +183,7 @@ public final class DeclaredServices implements Reconciler {
 
     private void expire(Transaction tx) {
       expired = true;
-      look(tx);
+      check(tx);
     }
   }
 
@@ -213,7 +213,7 @@ public final class DeclaredServices implements Reconciler {
     if (spec.mode().isJob()) {
       FeatureGate.finishUpgrade(tx); // queues and concurrent runs need it
     }
-    new Admission(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
+    new SpecValidator(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
         .declaredService(present, spec);
     if (present != null && !replaces) {
       ServiceWrites.update(tx, present, spec);

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.workers;
 
-import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.WorkerCheck;
+import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.FeatureLevel;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * declares the same.
  */
 public final class WorkerSpecs {
-  private static final int MOST_SHARDS = 1024;
+  private static final int MAX_SHARDS = 1024;
   private static final int CONCURRENT_CALLS = 16;
   private static final int KEPT_CALLS = 32;
   private static final Pattern PARAMETER = Pattern.compile("(?!SWARM_)[\\w.-]+");
@@ -57,7 +57,7 @@ public final class WorkerSpecs {
 
   public static ServiceSpec sharded(String name, int count) {
     Check.of("Workers")
-        .that(count >= 1 && count <= MOST_SHARDS, name + ".count", count, "1 to " + MOST_SHARDS)
+        .that(count >= 1 && count <= MAX_SHARDS, name + ".count", count, "1 to " + MAX_SHARDS)
         .orThrow();
     return service(name, "shards-" + count, count);
   }

@@ -3,7 +3,7 @@ package io.swarm4j.internal.assembly;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.NodeOptions;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.ServiceSpec;
@@ -21,7 +21,7 @@ class EmbeddedClusterTest {
   private final VirtualTime time = new VirtualTime(1);
   private final EmbeddedCluster engine =
       EmbeddedCluster.start(
-          EngineOptions.named("gap", time)
+          SwarmOptions.named("gap", time)
               .nodes(
                   List.of(
                       NodeOptions.manager("m1"),

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.NodeOptions;
-import io.swarm4j.internal.EngineOptions;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.model.SwarmException;
 import io.swarm4j.store.Log;
 import io.swarm4j.store.file.DurableLog;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ManagerLogsTest {
   @TempDir Path directory;
 
-  private EngineOptions managers(int count) {
-    return EngineOptions.named("shop", new RealTime())
+  private SwarmOptions managers(int count) {
+    return SwarmOptions.named("shop", new RealTime())
         .nodes(
             IntStream.rangeClosed(1, count)
                 .mapToObj(n -> NodeOptions.manager("manager-" + n))

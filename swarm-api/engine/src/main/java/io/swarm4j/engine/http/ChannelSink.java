@@ -26,7 +26,7 @@ final class ChannelSink implements Sink {
    * A sink.
    *
    * @param chunks whether bytes are wrapped in HTTP chunks
-   * @param afterEnd called on the channel's thread when the stream has ended in good order
+   * @param afterEnd called on the channel's thread when the stream has ended gracefully
    */
   ChannelSink(Channel channel, boolean chunks, Runnable afterEnd) {
     this.channel = channel;

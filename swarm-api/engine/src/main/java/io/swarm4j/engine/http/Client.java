@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Who sits at the other end of a connection. */
 final class Client {
-  private static final int LONGEST = 100;
+  private static final int MAX_LENGTH = 100;
 
   private Client() {}
 
@@ -30,7 +30,7 @@ final class Client {
       name = address.getAddress().getHostAddress();
     }
     String plain = name.replaceAll("\\p{Cntrl}", " ");
-    return plain.length() > LONGEST ? plain.substring(0, LONGEST) : plain;
+    return plain.length() > MAX_LENGTH ? plain.substring(0, MAX_LENGTH) : plain;
   }
 
   /** The certificate that it has shown; null if none. */

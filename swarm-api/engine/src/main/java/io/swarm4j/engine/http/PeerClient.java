@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks a peer, by a connection for each request. Thread-safe. */
 public final class PeerClient implements AutoCloseable {
-  private static final int MOST_BYTES = 16 << 20;
-  private static final int LONGEST_LINE = 1 << 20;
+  private static final int MAX_BYTES = 16 << 20;
+  private static final int MAX_LINE_LENGTH = 1 << 20;
   private static final int ANSWER_SECONDS = 30;
 
   private final Peer peer;
@@ -70,7 +70,7 @@ public final class PeerClient implements AutoCloseable {
         answer,
         new ReadTimeoutHandler(ANSWER_SECONDS, TimeUnit.SECONDS),
         new HttpClientCodec(),
-        new HttpObjectAggregator(MOST_BYTES),
+        new HttpObjectAggregator(MAX_BYTES),
         new Collector(peer, answer));
     return answer;
   }
@@ -101,7 +101,7 @@ public final class PeerClient implements AutoCloseable {
         done,
         new HttpClientCodec(),
         new GoodContent(peer, done),
-        new LineBasedFrameDecoder(LONGEST_LINE, false, true),
+        new LineBasedFrameDecoder(MAX_LINE_LENGTH, false, true),
         new Forwarder(edit, sink, done));
     return done;
   }

@@ -27,10 +27,10 @@ public interface Sink {
   /** Reads on. */
   void resumeReading();
 
-  /** Ends the stream in good order after what was written. Idempotent. */
+  /** Ends the stream gracefully after what was written. Idempotent. */
   void end();
 
-  /** Ends the stream in good order once some time has passed. */
+  /** Ends the stream gracefully once some time has passed. */
   void endAfter(Duration time);
 
   /** Ends the connection at once, so that the client notices that something is missing. */

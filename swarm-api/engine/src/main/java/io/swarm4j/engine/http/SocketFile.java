@@ -22,7 +22,7 @@ public final class SocketFile {
   private static final int SOCKET = 0140000;
 
   /** What the address of a unix socket has room for on Linux. */
-  private static final int LONGEST_PATH = 107;
+  private static final int MAX_PATH_LENGTH = 107;
 
   private SocketFile() {}
 
@@ -34,10 +34,10 @@ public final class SocketFile {
   public static void check(Path path) {
     Path folder = path.toAbsolutePath().getParent();
     int length = path.toString().getBytes(StandardCharsets.UTF_8).length;
-    if (length > LONGEST_PATH) {
+    if (length > MAX_PATH_LENGTH) {
       throw refused(
           path,
-          "the path has " + length + " bytes; choose one of at most " + LONGEST_PATH + " bytes");
+          "the path has " + length + " bytes; choose one of at most " + MAX_PATH_LENGTH + " bytes");
     }
     if (folder == null || !Files.isDirectory(folder)) {
       throw refused(path, folder + " is no folder; create it, or choose another path");

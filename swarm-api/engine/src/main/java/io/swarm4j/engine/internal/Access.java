@@ -51,7 +51,7 @@ public record Access(
     return seat instanceof ScopeSeat;
   }
 
-  /** On whose behalf the present request reaches into a task. */
+  /** On whose behalf the current request reaches into a task. */
   public String actor() {
     return namesCallers ? Actor.current() : "engine api";
   }

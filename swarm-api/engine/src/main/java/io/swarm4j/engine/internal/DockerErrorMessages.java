@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
  * told in ours, with place, value and remedy.
  */
 final class DockerErrorMessages {
-  private static final int LONGEST_NAME = 63;
+  private static final int MAX_NAME_LENGTH = 63;
 
   private static final List<Text> TEXTS =
       List.of(
@@ -184,7 +184,7 @@ final class DockerErrorMessages {
     } else if (fault.value().isEmpty()) {
       return "meta: name must be provided";
     }
-    return fault.value().length() > LONGEST_NAME
+    return fault.value().length() > MAX_NAME_LENGTH
         ? "name must be 63 characters or fewer"
         : "name must be valid as a DNS name component";
   }

@@ -33,7 +33,7 @@ public final class PerSwarm<T extends AutoCloseable> implements AutoCloseable {
   }
 
   /**
-   * The one for the node's present swarm.
+   * The one for the node's current swarm.
    *
    * @throws ApiException if it is in none, or can not read it
    */

@@ -40,7 +40,7 @@ public final class ClusterJson {
    * What a client wants of a swarm.
    *
    * @param spec its settings
-   * @param root the root certificate to change to; null to keep the present one
+   * @param root the root certificate to change to; null to keep the current one
    */
   public record Wanted(ClusterSpec spec, NewSecrets.@Nullable Root root) {}
 

@@ -155,7 +155,7 @@ public final class NetworkJson {
     }
   }
 
-  /** Those of the present spec: a guest learns its name and id after its task was made. */
+  /** Those of the current spec: a guest learns its name and id after its task was made. */
   private static Map<String, String> labelsOf(Task task, View view) {
     Service service = view.service(task.serviceId());
     return service == null ? Map.of() : service.spec().labels();

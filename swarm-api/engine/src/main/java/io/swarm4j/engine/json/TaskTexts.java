@@ -14,7 +14,7 @@ import java.util.Map;
  * tasks do not change in between. Thread-safe.
  */
 public final class TaskTexts {
-  private static final int MOST_BYTES = 16 << 20;
+  private static final int MAX_BYTES = 16 << 20;
 
   private View writtenFor = View.EMPTY;
   private final Map<TaskId, Text> texts = new HashMap<>();
@@ -29,7 +29,7 @@ public final class TaskTexts {
 
   /** The array of some tasks of a view. */
   public synchronized byte[] list(List<Task> tasks, View view) {
-    if (bytes > MOST_BYTES || !view.sharesReferencesWith(writtenFor)) {
+    if (bytes > MAX_BYTES || !view.sharesReferencesWith(writtenFor)) {
       texts.clear();
       bytes = 0;
     }
@@ -56,7 +56,7 @@ public final class TaskTexts {
       return known.json();
     }
     byte[] text = Json.bytes(json.write(task, remark));
-    if (bytes <= MOST_BYTES) {
+    if (bytes <= MAX_BYTES) {
       texts.put(task.id(), new Text(task, remark, text));
       bytes += text.length - (known == null ? 0 : known.json().length);
     }

@@ -24,9 +24,9 @@ final class AddressWatch {
   private final String node;
   private final Loop loop;
   private final Supplier<HostAddresses> host;
-  private final Consumer<Places> moved;
+  private final Consumer<AddressSelection> moved;
   private final Set<String> had = new HashSet<>();
-  private Places places;
+  private AddressSelection places;
   private boolean missedBefore;
   private volatile List<String> troubles = List.of();
 
@@ -37,7 +37,11 @@ final class AddressWatch {
    * @param moved gets the new addresses, on the loop
    */
   AddressWatch(
-      String node, Places places, Loop loop, Supplier<HostAddresses> host, Consumer<Places> moved) {
+      String node,
+      AddressSelection places,
+      Loop loop,
+      Supplier<HostAddresses> host,
+      Consumer<AddressSelection> moved) {
     this.node = node;
     this.places = places;
     this.loop = loop;
@@ -46,8 +50,8 @@ final class AddressWatch {
   }
 
   void start() {
-    if (!inUse().allMatch(each -> Places.isLoopback(each) || each.equals("0.0.0.0"))) {
-      loop.execute(this::look);
+    if (!inUse().allMatch(each -> AddressSelection.isLoopback(each) || each.equals("0.0.0.0"))) {
+      loop.execute(this::check);
     }
   }
 
@@ -63,8 +67,8 @@ final class AddressWatch {
         .distinct();
   }
 
-  private void look() {
-    loop.schedule(PERIOD, this::look);
+  private void check() {
+    loop.schedule(PERIOD, this::check);
     try {
       compare(host.get());
     } catch (SwarmException failed) {
@@ -77,7 +81,7 @@ final class AddressWatch {
     boolean lasts = misses && missedBefore; // a lease that is renewed is gone for a moment
     missedBefore = misses;
     if (lasts) {
-      Places now = places.follow(present);
+      AddressSelection now = places.follow(present);
       if (!now.inUse().equals(places.inUse())) {
         List<String> before = inUse().toList();
         moved.accept(now);

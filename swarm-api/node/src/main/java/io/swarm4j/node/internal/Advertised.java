@@ -9,7 +9,7 @@ public final class Advertised {
   private Advertised() {}
 
   /**
-   * That of a node whose {@link Places} are settled.
+   * That of a node whose {@link AddressSelection} are settled.
    *
    * @param port of the listener
    */

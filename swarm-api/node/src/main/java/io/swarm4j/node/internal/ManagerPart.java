@@ -32,13 +32,13 @@ import io.swarm4j.node.internal.membership.FailoverSettings;
 import io.swarm4j.node.internal.membership.JoinService;
 import io.swarm4j.node.internal.membership.ManagerGroup;
 import io.swarm4j.node.internal.membership.PeerSearch;
+import io.swarm4j.node.internal.networkstate.NetworkStatePublisher;
 import io.swarm4j.node.internal.pki.AutolockReconciler;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.RootChange;
 import io.swarm4j.node.internal.pki.SwarmAuthority;
 import io.swarm4j.node.internal.relay.HostDataPlane;
-import io.swarm4j.node.internal.relay.NetworkStatePublisher;
 import io.swarm4j.node.internal.rpc.AuditCalls;
 import io.swarm4j.node.internal.rpc.AuthInterceptor;
 import io.swarm4j.node.internal.rpc.EarlyCalls;
@@ -276,7 +276,7 @@ public final class ManagerPart implements AutoCloseable {
     return group.leader() != null;
   }
 
-  /** Whether a reader of the present state would have to wait for other managers. */
+  /** Whether a reader of the current state would have to wait for other managers. */
   public boolean isLeaderless() {
     NodeId named = group.leader(); // a leader that steps down still names itself for a moment
     boolean led = manager.isLeading() || (named != null && !named.equals(self));
@@ -431,7 +431,7 @@ public final class ManagerPart implements AutoCloseable {
       warnOfSettings();
     }
     managerNodes.forEach(this::learnPeer); // what they have said themselves expires
-    autolock.look();
+    autolock.poll();
     manager.loop().schedule(LEARN_PERIOD, this::learnPeers);
   }
 
@@ -546,7 +546,7 @@ public final class ManagerPart implements AutoCloseable {
     public void gained() {
       learnManagers(view());
       leads.complete(null);
-      early.look();
+      early.poll();
       autolock.caughtUp();
     }
 
@@ -563,7 +563,7 @@ public final class ManagerPart implements AutoCloseable {
         calls.ledBy(address);
       }
       autolock.follow(); // a snapshot changes the state without a commit, and is followed by this
-      early.look();
+      early.poll();
     }
   }
 

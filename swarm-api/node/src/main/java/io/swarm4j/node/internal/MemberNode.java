@@ -14,8 +14,8 @@ import io.swarm4j.assembly.internal.ElectionNotice;
 import io.swarm4j.dispatcher.LocalManagers;
 import io.swarm4j.event.AuditTrail;
 import io.swarm4j.internal.Closeables;
-import io.swarm4j.internal.EngineOptions;
 import io.swarm4j.internal.Host;
+import io.swarm4j.internal.SwarmOptions;
 import io.swarm4j.internal.assembly.NodeRuntimes;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.network.NodeNetworks;
@@ -30,12 +30,12 @@ import io.swarm4j.node.internal.NodeDirectory.Memory;
 import io.swarm4j.node.internal.membership.DataPlanes;
 import io.swarm4j.node.internal.membership.Joining;
 import io.swarm4j.node.internal.membership.ManagerGroup;
+import io.swarm4j.node.internal.networkstate.NetworkStateReceiver;
+import io.swarm4j.node.internal.networkstate.SavedNetworkState;
 import io.swarm4j.node.internal.pki.NodeTls;
 import io.swarm4j.node.internal.pki.OwnCredentials;
 import io.swarm4j.node.internal.pki.Renewal;
 import io.swarm4j.node.internal.relay.HostDataPlane;
-import io.swarm4j.node.internal.relay.NetworkStateReceiver;
-import io.swarm4j.node.internal.relay.SavedNetworkState;
 import io.swarm4j.node.internal.rpc.GrpcEventLoops;
 import io.swarm4j.node.internal.rpc.HostPort;
 import io.swarm4j.node.internal.rpc.KnownManagers;
@@ -162,7 +162,7 @@ public final class MemberNode implements AutoCloseable {
     supervisor = new ManagerSupervisor(this, directory, calls, roles, agentLoop);
     renewal =
         resources.own(new Renewal(own, this::askForCertificate, agentLoop, chance, this::renewed));
-    RemoteManagers remote = new RemoteManagers(client, known, chance, this::hear);
+    RemoteManagers remote = new RemoteManagers(client, known, chance, this::handle);
     runtime = newRuntime();
     if (network != null) {
       network.begin(own.credentials().identity().node(), state::view, state.feed());
@@ -196,7 +196,7 @@ public final class MemberNode implements AutoCloseable {
         resources.own(
             new WorkerPart(
                 () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
-    Places places = Objects.requireNonNull(directory.places());
+    AddressSelection places = Objects.requireNonNull(directory.places());
     addresses =
         new AddressWatch(settings.hostname(), places, roles, HostAddresses::read, this::moveTo);
   }
@@ -207,7 +207,7 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /** Tells all parts, and through them the swarm, that this node has other addresses. */
-  private void moveTo(Places places) {
+  private void moveTo(AddressSelection places) {
     directory.save(places);
     settings = settings.with(places.inUse(), settings.cluster());
     if (dataPlane != null) {
@@ -367,7 +367,7 @@ public final class MemberNode implements AutoCloseable {
       throw new UnavailableException("this node is closed");
     }
     ManagerPart part =
-        new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::hear);
+        new ManagerPart(settings, own, group, incarnation, audit, calls, dataPlane, this::handle);
     group.askForKeysBy(calls);
     Store store = part.manager().store();
     store.onLeadership(new ElectionNotice(store, agent::leaderElected, agent::keepsUsage));
@@ -388,7 +388,7 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /**
-   * Has the node's data plane go by the manager's state once that is the present one. Before, a
+   * Has the node's data plane go by the manager's state once that is the current one. Before, a
    * manager reads in its log what was: networks that containers have would be taken from them.
    */
   private void followOnceCaughtUp(ManagerPart part) {
@@ -440,13 +440,13 @@ public final class MemberNode implements AutoCloseable {
     supervisor.takePart(part);
   }
 
-  private EngineOptions engineOptions() {
+  private SwarmOptions engineOptions() {
     return engineOptions(settings, audit);
   }
 
   /** The options of a node's facade. */
-  public static EngineOptions engineOptions(NodeSettings settings, AuditTrail audit) {
-    return EngineOptions.named(settings.hostname(), settings.time())
+  public static SwarmOptions engineOptions(NodeSettings settings, AuditTrail audit) {
+    return SwarmOptions.named(settings.hostname(), settings.time())
         .cluster(settings.cluster())
         .addedRuntimes(NodeRuntimes.added(settings.runtime()))
         .placement(settings.placement())
@@ -575,13 +575,13 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /** Takes in what a manager says beside the dispatcher, be it this process's own. */
-  private void hear(FromManager news) {
+  private void handle(FromManager news) {
     if (news instanceof FromManager.ManagersAre managers) {
       agentLoop.execute(() -> known.set(managers.addresses()));
     } else if (news instanceof FromManager.Trusts trusts) {
       agentLoop.execute(() -> trust(trusts));
     } else {
-      watchLoop.execute(() -> networkState.hear(news));
+      watchLoop.execute(() -> networkState.handle(news));
     }
   }
 
@@ -628,7 +628,7 @@ public final class MemberNode implements AutoCloseable {
     watchLoop.execute(networkState::takeOver);
   }
 
-  /** Ends this node's tasks in good order, and its agent with them. */
+  /** Ends this node's tasks gracefully, and its agent with them. */
   public void endTasks(Duration limit) {
     Duration most = limit.plus(LAST_STEPS);
     try {
@@ -688,11 +688,11 @@ public final class MemberNode implements AutoCloseable {
   }
 
   /** Tells the managers that this node will not come back. */
-  public CompletionStage<?> sayFarewell() {
+  public CompletionStage<?> notifyLeave() {
     return calls.call(NodeProtocol.LEAVE, new LeaveRequest("node has left the swarm"), LEAVE_LIMIT);
   }
 
-  /** Stops tasks and connections, in good order. */
+  /** Stops tasks and connections, gracefully. */
   @Override
   public void close() {
     close(Host.CLOSE_LIMIT);

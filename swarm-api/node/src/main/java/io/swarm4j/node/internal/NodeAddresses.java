@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The listen, advertise and data path addresses of a node. Before {@link Places} has settled them,
- * a host may be the name of an interface.
+ * The listen, advertise and data path addresses of a node. Before {@link AddressSelection} has
+ * settled them, a host may be the name of an interface.
  *
  * @param listen where it listens for other nodes; null for {@link #ANYWHERE}
  * @param advertise where they find it; null to derive it. Port 0 is that of the listener

@@ -238,7 +238,7 @@ public final class NodeDirectory implements AutoCloseable {
   }
 
   /** What a member remembers of its addresses; null if nothing. */
-  @Nullable Places places() {
+  @Nullable AddressSelection places() {
     Path file = path.resolve(PLACES);
     if (!Files.exists(file)) {
       return null;
@@ -246,13 +246,13 @@ public final class NodeDirectory implements AutoCloseable {
     Properties read = new Properties();
     try {
       read.load(new StringReader(read(file)));
-      return Places.read(read);
+      return AddressSelection.read(read);
     } catch (IOException | IllegalArgumentException | SwarmException damaged) {
       throw damaged(file, damaged);
     }
   }
 
-  public void save(Places places) {
+  public void save(AddressSelection places) {
     replace(PLACES, places.text());
   }
 

@@ -23,14 +23,14 @@ public final class Relocation {
   public static NodeAddresses atStart(
       NodeDirectory directory, NodeAddresses configured, List<String> managers) {
     Memory memory = Objects.requireNonNull(directory.memory());
-    Places stored = directory.places();
-    Places before = stored == null ? Places.of(configured) : stored;
+    AddressSelection stored = directory.places();
+    AddressSelection before = stored == null ? AddressSelection.of(configured) : stored;
     if (!memory.raft().isEmpty()) {
       before = before.foundAt(HostPort.parse(memory.raft()).host());
     }
     List<String> peers = new ArrayList<>(managers);
     peers.addAll(memory.managers());
-    Places now = before.reconfigured(configured).settle(peers);
+    AddressSelection now = before.reconfigured(configured).settle(peers);
     int port = before.named().listener().port();
     if (port != 0 && port != now.inUse().listener().port()) {
       directory.update(known -> known.withRaft("", known.peers())); // the log takes the next port

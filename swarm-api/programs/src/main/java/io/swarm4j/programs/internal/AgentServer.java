@@ -26,7 +26,7 @@ final class AgentServer implements AutoCloseable {
   private static final InetAddress MACHINE = Ip.v4(127, 0, 0, 1).toInetAddress();
   private static final int BACKLOG = 1024;
   private static final int TOKEN_MILLIS = 60_000;
-  private static final int MOST_ADDRESSES = 1000;
+  private static final int MAX_ADDRESSES = 1000;
 
   private final TaskNetwork network;
   private final TaskSockets sockets;
@@ -86,7 +86,7 @@ final class AgentServer implements AutoCloseable {
     return switch (question) {
       case Parent.RESOLVE ->
           network.resolve(arguments).stream()
-              .limit(MOST_ADDRESSES)
+              .limit(MAX_ADDRESSES)
               .map(Ip::toString)
               .collect(Collectors.joining(" "));
       case Parent.NAME -> network.nameOf(ip(words[0]));

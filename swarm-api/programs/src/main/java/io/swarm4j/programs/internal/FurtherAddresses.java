@@ -45,7 +45,7 @@ final class FurtherAddresses {
   }
 
   private void carry(Socket client, InetSocketAddress program) throws IOException {
-    client.setSoLinger(true, 0); // a reset, unless both sides end in good order
+    client.setSoLinger(true, 0); // a reset, unless both sides end gracefully
     try (Socket server = new Socket(Proxy.NO_PROXY)) {
       server.bind(new InetSocketAddress(client.getInetAddress(), 0));
       server.connect(program);

@@ -11,10 +11,10 @@ import java.util.regex.Pattern;
 
 /** The end of a program's output, without blank lines and stack frames. Thread-safe. */
 final class LastLines {
-  private static final int MOST_LINES = 5;
+  private static final int MAX_LINES = 5;
 
   /** Longer lines are left out: a secret that is cut in two could no longer be redacted. */
-  private static final int MOST_BYTES = 600;
+  private static final int MAX_BYTES = 600;
 
   private static final Pattern NOISE = Pattern.compile("\\s+(at |\\.\\.\\. \\d+ ).*|[\\s*=-]*");
 
@@ -36,7 +36,7 @@ final class LastLines {
         for (int i = from; i < from + length; i++) {
           if (bytes[i] == '\n') {
             add(line);
-          } else if (line.size() <= MOST_BYTES) {
+          } else if (line.size() <= MAX_BYTES) {
             line.write(bytes[i]);
           }
         }
@@ -53,8 +53,8 @@ final class LastLines {
   private synchronized void add(ByteArrayOutputStream line) {
     String text = line.toString(StandardCharsets.UTF_8).stripTrailing();
     if (!NOISE.matcher(text).matches()) {
-      lines.add(line.size() > MOST_BYTES ? "(a long line, see the log)" : text.strip());
-      if (lines.size() > MOST_LINES) {
+      lines.add(line.size() > MAX_BYTES ? "(a long line, see the log)" : text.strip());
+      if (lines.size() > MAX_LINES) {
         lines.remove();
       }
     }

@@ -50,7 +50,7 @@ final class ProgramTask implements TaskExtension {
       "the program has gone into the background, but a task ends with its first process: keep it in the foreground";
 
   /** How long a port stays closed before the task's status says more; then twice as long. */
-  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration INITIAL_TIMEOUT = Duration.ofSeconds(1);
 
   /** A program without ports that is meant to keep running has failed if it ends sooner. */
   private static final Duration AT_ONCE = Duration.ofSeconds(10);
@@ -81,7 +81,7 @@ final class ProgramTask implements TaskExtension {
   private volatile boolean listened;
   private volatile Instant start = Instant.MIN;
   private Instant nextReport = Instant.MAX;
-  private Duration patience = FIRST_PATIENCE;
+  private Duration patience = INITIAL_TIMEOUT;
   private String reported = "";
 
   /** Prepares a task in its folder. Blocks. */

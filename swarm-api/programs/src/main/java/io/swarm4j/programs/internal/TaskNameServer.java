@@ -18,7 +18,7 @@ import java.util.StringJoiner;
  * 127.0.0.1 is the only address. Knows records of types A and AAAA.
  */
 record TaskNameServer(TaskNetwork network) {
-  private static final int MOST_BYTES = 512;
+  private static final int MAX_BYTES = 512;
   private static final int HEADER = 12;
   private static final int RECORD_HEADER = 12;
   private static final short A = 1;
@@ -33,7 +33,7 @@ record TaskNameServer(TaskNetwork network) {
 
   void serve(DatagramSocket socket) throws IOException {
     while (true) {
-      DatagramPacket packet = new DatagramPacket(new byte[MOST_BYTES], MOST_BYTES);
+      DatagramPacket packet = new DatagramPacket(new byte[MAX_BYTES], MAX_BYTES);
       socket.receive(packet);
       try {
         packet.setData(answer(ByteBuffer.wrap(packet.getData(), 0, packet.getLength())));
@@ -60,7 +60,7 @@ record TaskNameServer(TaskNetwork network) {
     } catch (UnknownHostException unknown) {
       found = List.of();
     }
-    ByteBuffer reply = ByteBuffer.allocate(MOST_BYTES).put(query.flip());
+    ByteBuffer reply = ByteBuffer.allocate(MAX_BYTES).put(query.flip());
     short count = 0;
     for (Ip address : found) {
       byte[] bytes = address.toInetAddress().getAddress();

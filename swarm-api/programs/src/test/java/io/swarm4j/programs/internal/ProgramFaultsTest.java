@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Faults reach unchanged programs. {@link OneAddressTest} runs this once more. */
 @Tag("slow")
 class ProgramFaultsTest {
-  private static final long PATIENCE_MILLIS = 200;
+  private static final long TIMEOUT_MILLIS = 200;
   private static final String STACK =
       """
       services:
@@ -66,7 +66,7 @@ class ProgramFaultsTest {
   private static CompletableFuture<String> unanswered(String query) {
     CompletableFuture<String> answer =
         CompletableFuture.supplyAsync(() -> ask(query), work -> new Thread(work).start());
-    assertThatThrownBy(() -> answer.get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+    assertThatThrownBy(() -> answer.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
         .isInstanceOf(TimeoutException.class);
     return answer;
   }

@@ -29,7 +29,7 @@ class ProgramsTest {
 
   @TempDir Path folder;
 
-  private static String hear(Swarm swarm, String service, int port) throws IOException {
+  private static String handle(Swarm swarm, String service, int port) throws IOException {
     URI uri = swarm.services().uri(service, port);
     try (Socket socket = new Socket(uri.getHost(), uri.getPort())) {
       return new String(socket.getInputStream().readAllBytes(), UTF_8);
@@ -63,8 +63,8 @@ class ProgramsTest {
       for (Swarm swarm : List.of(one, other)) {
         Peers.deploy(swarm, file);
 
-        assertThat(hear(swarm, "s_jar", 7100)).isEqualTo("jar");
-        assertThat(hear(swarm, "s_command", 7100)).matches("127[.\\d]+:\\d+ 127[.\\d]+:\\d+");
+        assertThat(handle(swarm, "s_jar", 7100)).isEqualTo("jar");
+        assertThat(handle(swarm, "s_command", 7100)).matches("127[.\\d]+:\\d+ 127[.\\d]+:\\d+");
       }
       assertThat(one.services().uri("s_jar", 7100))
           .isNotEqualTo(other.services().uri("s_jar", 7100));

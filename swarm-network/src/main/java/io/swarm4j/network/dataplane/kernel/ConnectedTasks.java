@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** The tasks of a node whose namespaces translate virtual addresses, and who waits for others. */
 final class ConnectedTasks {
   /** Less than resolvers wait for an answer. */
-  private static final Duration PATIENCE = Duration.ofSeconds(4);
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
 
@@ -28,7 +28,7 @@ final class ConnectedTasks {
   /** A further task is about to come into the namespace of a container. For any thread. */
   void expect(TaskId task, NetworkNamespace namespace) {
     expected.put(task, namespace);
-    loop.schedule(PATIENCE, () -> expected.remove(task, namespace));
+    loop.schedule(TIMEOUT, () -> expected.remove(task, namespace));
   }
 
   /**
@@ -66,7 +66,7 @@ final class ConnectedTasks {
   }
 
   private CompletableFuture<Void> withinPatience(TaskId task) {
-    loop.schedule(PATIENCE, () -> release(task));
+    loop.schedule(TIMEOUT, () -> release(task));
     return new CompletableFuture<>();
   }
 

@@ -57,7 +57,7 @@ final class IngressLinks {
   private void put(NetworkNamespace namespace, Ip address, boolean known, KernelConfig config) {
     NamespaceTools task = new NamespaceTools(namespace, host.commands());
     task.nft(guard(config.isolation().callers()));
-    if (!known && !isThere(task, address)) { // an earlier life of the node may have made it
+    if (!known && !isThere(task, address)) { // a previous incarnation of the node may have made it
       config.overlays().stream()
           .filter(overlay -> overlay.subnet().contains(address))
           .forEach(ingress -> create(task, address, ingress));

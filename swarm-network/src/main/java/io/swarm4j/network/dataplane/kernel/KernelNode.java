@@ -110,7 +110,7 @@ public final class KernelNode {
 
   /** Starts afresh from a state. */
   public void reset(View state) {
-    lookForInterfaces();
+    findInterfaces();
     view = state;
     intended.reset(state);
     dirty = true;
@@ -128,7 +128,7 @@ public final class KernelNode {
   }
 
   /** The host's interfaces with their addresses, for ports that are open on some of them. */
-  private void lookForInterfaces() {
+  private void findInterfaces() {
     plane.interfaces().thenAccept(found -> loop.execute(() -> learn(found)));
   }
 
@@ -147,7 +147,7 @@ public final class KernelNode {
 
   private void apply() {
     if (applying != null || view.revision() == 0) {
-      return; // what an earlier life of the node has left stays until the state is known
+      return; // what a previous incarnation of the node has left stays until the state is known
     }
     if (!dirty) {
       reached(view.revision());
@@ -201,7 +201,7 @@ public final class KernelNode {
   private void retry() {
     retrying = false;
     if (!missing.isEmpty()) {
-      lookForInterfaces();
+      findInterfaces();
     }
     if (!plane.held().isEmpty()) {
       dirty = true;

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class KernelPlane implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KernelPlane.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private final Loop loop;
   private final NetworkNamespace host;
@@ -360,7 +360,7 @@ public final class KernelPlane implements AutoCloseable {
    * @throws KernelException if they cannot be read
    */
   public static List<Subnet> hostRoutes(NetworkNamespace host) {
-    NamespaceTools tools = new NamespaceTools(host, new ProcessCommands(PATIENCE));
+    NamespaceTools tools = new NamespaceTools(host, new ProcessCommands(TIMEOUT));
     String table = tools.procNet("route");
     String ipv6 = tools.procNet("ipv6_route");
     List<Subnet> routes = new ArrayList<>(HostRoutes.parse(table, HostDevices::isOurs));
@@ -375,7 +375,7 @@ public final class KernelPlane implements AutoCloseable {
    * @throws KernelException if they cannot be read
    */
   public static List<Ip> hostAddresses(NetworkNamespace host) {
-    return new NamespaceTools(host, new ProcessCommands(PATIENCE))
+    return new NamespaceTools(host, new ProcessCommands(TIMEOUT))
         .lines("ip", "-o", "addr", "show", "scope", "global").stream()
             .filter(words -> words.length > 3 && words[2].startsWith("inet"))
             .filter(words -> !HostDevices.isOurs(words[1]))
@@ -389,7 +389,7 @@ public final class KernelPlane implements AutoCloseable {
    * @throws KernelException with what is missing
    */
   public static void require(NetworkNamespace host) {
-    HostCheck.require(new NamespaceTools(host, new ProcessCommands(PATIENCE)));
+    HostCheck.require(new NamespaceTools(host, new ProcessCommands(TIMEOUT)));
   }
 
   /** Ends the work; what is in force stays so, and traffic continues. */
@@ -414,7 +414,7 @@ public final class KernelPlane implements AutoCloseable {
     private final Loop loop;
     private NetworkNamespace namespace = NetworkNamespace.OWN;
     private int port = ClusterSpec.DEFAULT_DATA_PATH_PORT;
-    private CommandRunner commands = new ProcessCommands(PATIENCE);
+    private CommandRunner commands = new ProcessCommands(TIMEOUT);
 
     private @Nullable Runnable enter;
 

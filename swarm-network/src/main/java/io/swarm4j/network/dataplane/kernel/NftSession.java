@@ -24,7 +24,7 @@ final class NftSession implements NftChanges {
   private static final String ERROR = "Error:";
 
   /** GNU readline redraws the line for each character, in quadratic time. */
-  private static final int LONGEST_LINE = 4000;
+  private static final int MAX_LINE_LENGTH = 4000;
 
   private final List<String> command;
   private final Duration patience;
@@ -47,7 +47,7 @@ final class NftSession implements NftChanges {
   @Override
   public void apply(List<String> commands) {
     String line = String.join("; ", commands);
-    Subprocess nft = line.length() <= LONGEST_LINE ? open() : null;
+    Subprocess nft = line.length() <= MAX_LINE_LENGTH ? open() : null;
     if (nft == null) {
       batch.apply(commands);
       return;

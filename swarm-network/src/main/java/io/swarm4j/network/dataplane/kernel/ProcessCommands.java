@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Commands as processes of this machine. */
 final class ProcessCommands implements CommandRunner {
-  private static final int LONGEST_COMPLAINT = 500;
+  private static final int MAX_COMPLAINT = 500;
 
   private final Duration patience;
 
@@ -50,6 +50,6 @@ final class ProcessCommands implements CommandRunner {
 
   static String shorten(String output) {
     String text = output.strip();
-    return text.length() <= LONGEST_COMPLAINT ? text : text.substring(0, LONGEST_COMPLAINT) + " …";
+    return text.length() <= MAX_COMPLAINT ? text : text.substring(0, MAX_COMPLAINT) + " …";
   }
 }

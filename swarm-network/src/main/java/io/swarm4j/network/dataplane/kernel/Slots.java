@@ -10,7 +10,7 @@ import java.util.List;
  */
 final class Slots {
   /** The highest number of slots. */
-  static final int MOST = 1024;
+  static final int MAX_COUNT = 1024;
 
   /** Up to here each endpoint has exactly one. */
   private static final int EXACT = 16;
@@ -21,11 +21,11 @@ final class Slots {
 
   /**
    * For each slot the index of its endpoint, so that each has its weight's share of the slots:
-   * exactly, unless the weights add up to more than {@link #MOST}.
+   * exactly, unless the weights add up to more than {@link #MAX_COUNT}.
    */
   static List<Integer> weighted(List<Integer> weights) {
     long total = weights.stream().mapToLong(Integer::longValue).sum();
-    long slots = Math.min(total, MOST);
+    long slots = Math.min(total, MAX_COUNT);
     List<Integer> owners = new ArrayList<>();
     long sum = 0;
     for (int index = 0; index < weights.size(); index++) {
@@ -42,6 +42,6 @@ final class Slots {
       return Math.max(1, endpoints);
     }
     int slots = Integer.highestOneBit(PER_ENDPOINT * endpoints - 1) << 1;
-    return Math.min(slots, MOST);
+    return Math.min(slots, MAX_COUNT);
   }
 }

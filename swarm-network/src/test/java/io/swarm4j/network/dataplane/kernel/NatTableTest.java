@@ -41,7 +41,7 @@ class NatTableTest {
     int least = shares.values().stream().min(Integer::compare).orElseThrow();
     int most = shares.values().stream().max(Integer::compare).orElseThrow();
     assertThat(most - least).isLessThanOrEqualTo(endpoints <= 16 ? 0 : 1);
-    assertThat(slots).isLessThanOrEqualTo(Slots.MOST);
+    assertThat(slots).isLessThanOrEqualTo(Slots.MAX_COUNT);
   }
 
   @Test

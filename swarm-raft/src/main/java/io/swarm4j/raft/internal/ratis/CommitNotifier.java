@@ -77,7 +77,7 @@ public final class CommitNotifier implements AutoCloseable {
   public void committed() {
     Loop present = loop;
     if (present != null && !appenders.isEmpty() && scheduled.compareAndSet(false, true)) {
-      present.schedule(DELAY, this::look);
+      present.schedule(DELAY, this::check);
     }
   }
 
@@ -94,7 +94,7 @@ public final class CommitNotifier implements AutoCloseable {
     return millis;
   }
 
-  private void look() {
+  private void check() {
     scheduled.set(false);
     for (LogAppender appender : appenders) {
       if (appender.isRunning() && isBehind(appender)) {

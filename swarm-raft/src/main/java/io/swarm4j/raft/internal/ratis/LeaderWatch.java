@@ -28,8 +28,8 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
 
   /**
-   * Lead of each follower over the next, lest they stand at the same moment and none is elected:
-   * longer than an election takes.
+   * Lead of each follower over the next, so that they do not split the vote: longer than an
+   * election takes.
    */
   private static final Duration TURN = Duration.ofMillis(150);
 
@@ -97,11 +97,11 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
   void broken() {
     Loop present = loop;
     if (present != null) {
-      present.execute(() -> look(FIRST_PAUSE));
+      present.execute(() -> check(FIRST_PAUSE));
     }
   }
 
-  private void look(Duration pause) {
+  private void check(Duration pause) {
     Loop present = loop;
     Follower self = follower;
     if (present == null || self == null) {
@@ -118,7 +118,7 @@ public final class LeaderWatch implements ServerInterceptor, AutoCloseable {
       if (refuses(leader.address())) {
         next = present.schedule(TURN.multipliedBy(self.rank()), () -> stand(self, leader));
       } else if (pause.compareTo(LAST_PAUSE) < 0) {
-        next = present.schedule(pause, () -> look(pause.multipliedBy(2)));
+        next = present.schedule(pause, () -> check(pause.multipliedBy(2)));
       }
     } catch (IllegalStateException closed) {
       LOG.debug("this member ends itself", closed);

@@ -42,10 +42,10 @@ public final class MemberWatch implements AutoCloseable {
     this.division = division;
     this.loop = loop;
     this.findings = findings;
-    loop.schedule(PERIOD, this::look);
+    loop.schedule(PERIOD, this::check);
   }
 
-  private void look() {
+  private void check() {
     LifeCycle.State state = division.state();
     if (deleted.getAsBoolean()) {
       findings.directoryDeleted();
@@ -54,7 +54,7 @@ public final class MemberWatch implements AutoCloseable {
     } else if (state == LifeCycle.State.CLOSED) {
       findings.closedOutsideGroup();
     } else {
-      loop.schedule(PERIOD, this::look);
+      loop.schedule(PERIOD, this::check);
     }
   }
 

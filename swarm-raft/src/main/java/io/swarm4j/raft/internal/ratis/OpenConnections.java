@@ -37,7 +37,7 @@ public final class OpenConnections implements AutoCloseable {
   }
 
   /**
-   * Begins after one period, lest its handshakes delay those that a start waits for.
+   * Begins after one period, so that its handshakes do not delay those that a start waits for.
    *
    * @param loop ends with this
    */

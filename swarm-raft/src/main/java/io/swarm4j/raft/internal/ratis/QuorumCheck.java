@@ -65,7 +65,7 @@ public final class QuorumCheck {
     }
 
     /**
-     * Completes once a majority of the present members has answered with that term; during a change
+     * Completes once a majority of the current members has answered with that term; during a change
      * of members, a majority of the former ones too.
      *
      * @return fails with {@link UnavailableException} once that has become impossible

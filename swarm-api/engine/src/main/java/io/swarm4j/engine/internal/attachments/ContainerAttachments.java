@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerAttachments.class);
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RELEASE = Duration.ofSeconds(5);
 
   /** On a node that reaches no leader, a name can only be that of a network of the engine. */
@@ -68,7 +68,7 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
   Task awaitAddresses(ServiceId service) {
     sweep.get(); // from now on
     Swarm swarm = access.local();
-    boolean inTime = swarm.await(view -> decided(view, service) != null, PATIENCE);
+    boolean inTime = swarm.await(view -> decided(view, service) != null, TIMEOUT);
     Task task = inTime ? decided(swarm.view(), service) : null;
     if (task == null || task.state() != TaskState.RUNNING) {
       throw new SwarmException(
@@ -82,7 +82,7 @@ public record ContainerAttachments(Access access, PerSwarm<GuestSweep> sweep) {
     String why =
         view.tasksOf(service).stream().map(task -> task.status().err()).findFirst().orElse("");
     return "the swarm did not place it within "
-        + PATIENCE.toSeconds()
+        + TIMEOUT.toSeconds()
         + " s"
         + (why.isEmpty() ? "" : ": " + why);
   }

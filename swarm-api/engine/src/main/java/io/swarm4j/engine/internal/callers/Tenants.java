@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * costs nothing in the scopes that it does not concern. Thread-safe.
  */
 final class Tenants implements ChangeFeed.Listener, AutoCloseable {
-  private static final int MOST_OPEN = 256;
+  private static final int MAX_OPEN = 256;
   private static final Duration KEPT = Duration.ofHours(1);
 
   private final Swarm operator;
@@ -139,11 +139,11 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
      * @throws ApiException 429
      */
     void requireRoom() {
-      if (open.get() >= MOST_OPEN) {
+      if (open.get() >= MAX_OPEN) {
         throw new ApiException(
             429,
             "this scope has "
-                + MOST_OPEN
+                + MAX_OPEN
                 + " requests and streams open at this manager; close some, and try again");
       }
     }

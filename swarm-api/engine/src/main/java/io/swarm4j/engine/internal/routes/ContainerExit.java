@@ -39,7 +39,7 @@ final class ContainerExit implements ChangeFeed.Listener {
 
   private void follow() {
     View view = swarm.view();
-    if (!look(view.task(last.id()))) {
+    if (!check(view.task(last.id()))) {
       AutoCloseable watch = swarm.watch(view.revision(), this::concerns, this);
       sink.whenEnded(() -> Closeables.quietly(watch));
     }
@@ -51,7 +51,7 @@ final class ContainerExit implements ChangeFeed.Listener {
 
   @Override
   public void changed(Commit commit, List<Change> changes) {
-    look(commit.after().task(last.id()));
+    check(commit.after().task(last.id()));
   }
 
   @Override
@@ -60,7 +60,7 @@ final class ContainerExit implements ChangeFeed.Listener {
   }
 
   /** Whether it is over, which is told then. */
-  private synchronized boolean look(@Nullable Task now) {
+  private synchronized boolean check(@Nullable Task now) {
     if (now != null) {
       last = now;
     }

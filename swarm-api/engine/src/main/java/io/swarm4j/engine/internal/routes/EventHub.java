@@ -23,7 +23,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   /** Kept for those who ask for the past, as many as Docker keeps. */
   private static final int KEPT = 256;
 
-  private static final long MOST_PENDING = 1 << 20;
+  private static final long MAX_PENDING = 1 << 20;
 
   private final @Nullable Swarm swarm;
   private final ArrayDeque<EventJson> past = new ArrayDeque<>();
@@ -79,7 +79,7 @@ public final class EventHub implements ChangeFeed.Listener, AutoCloseable {
   }
 
   private static void send(Sink sink, byte[] line) {
-    if (!sink.write(line) && sink.pending() > MOST_PENDING) {
+    if (!sink.write(line) && sink.pending() > MAX_PENDING) {
       sink.abort();
     }
   }

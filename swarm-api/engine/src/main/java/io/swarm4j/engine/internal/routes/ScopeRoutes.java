@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 public final class ScopeRoutes {
   private static final int FINGERPRINT = 12;
-  private static final int MOST_DAYS = 3650;
+  private static final int MAX_DAYS = 3650;
 
   private final Access access;
 
@@ -137,8 +137,8 @@ public final class ScopeRoutes {
   private Response issue(Call call) {
     Caller caller = new Caller(required(call, "name"), required(call, "scope"), role(call));
     long days = call.count("days");
-    if (days < 1 || days > MOST_DAYS) {
-      throw new ApiException(400, "invalid value '" + days + "' for days: give 1 to " + MOST_DAYS);
+    if (days < 1 || days > MAX_DAYS) {
+      throw new ApiException(400, "invalid value '" + days + "' for days: give 1 to " + MAX_DAYS);
     }
     ClientCertificates.Issued issued = certificates().issue(caller, Duration.ofDays(days));
     return Answers.json(

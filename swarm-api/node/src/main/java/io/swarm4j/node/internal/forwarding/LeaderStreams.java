@@ -131,7 +131,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
         send(new ToStream(id, node, open));
       }
       if (ended) {
-        hear(id, lost("the way to the leader at " + address + " broke"));
+        handle(id, lost("the way to the leader at " + address + " broke"));
       }
       return part -> say(id, node, part);
     }
@@ -151,7 +151,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
       }
     }
 
-    private void hear(long id, FromTask part) {
+    private void handle(long id, FromTask part) {
       Consumer<FromTask> receiver;
       synchronized (this) {
         receiver = part instanceof FromTask.End ? receivers.remove(id) : receivers.get(id);
@@ -163,7 +163,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
 
     @Override
     public void onMessage(FromStream message) {
-      hear(message.stream(), message.part());
+      handle(message.stream(), message.part());
       call.request(1);
     }
 
@@ -181,7 +181,7 @@ public final class LeaderStreams implements NodeStreams, AutoCloseable {
         }
         open = List.copyOf(receivers.keySet());
       }
-      open.forEach(id -> hear(id, lost("the leader is unreachable: " + why)));
+      open.forEach(id -> handle(id, lost("the leader is unreachable: " + why)));
       channel.shutdown();
     }
   }

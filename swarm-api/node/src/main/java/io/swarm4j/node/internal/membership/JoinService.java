@@ -3,7 +3,7 @@ package io.swarm4j.node.internal.membership;
 import io.swarm4j.assembly.internal.AgentAssembly;
 import io.swarm4j.dispatcher.Manager;
 import io.swarm4j.formation.internal.MemberList;
-import io.swarm4j.formation.internal.Seats;
+import io.swarm4j.formation.internal.MemberReplacement;
 import io.swarm4j.model.Authority;
 import io.swarm4j.model.Authority.JoinSecret;
 import io.swarm4j.model.Cluster;
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /** The leader's service that admits joining nodes and renews the certificates of members. */
 public final class JoinService {
   /** Requests whose repetition is recognised. */
-  private static final int MOST_REMEMBERED = 1000;
+  private static final int MAX_REMEMBERED = 1000;
 
   private final Manager manager;
   private final CertificateIssuer issuer;
@@ -57,7 +57,7 @@ public final class JoinService {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<Payload, NodeId> eldest) {
-          return size() > MOST_REMEMBERED;
+          return size() > MAX_REMEMBERED;
         }
       };
 
@@ -93,7 +93,7 @@ public final class JoinService {
         .submit(
             tx ->
                 Optional.ofNullable(
-                    Seats.claim(
+                    MemberReplacement.claim(
                         tx,
                         members,
                         address,

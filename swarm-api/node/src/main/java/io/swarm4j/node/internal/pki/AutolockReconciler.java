@@ -56,7 +56,7 @@ public final class AutolockReconciler {
   }
 
   /** Looks whether this manager has caught up; until it has, to be called again and again. */
-  public void look() {
+  public void poll() {
     if (!current) {
       barrier
           .get()

@@ -54,7 +54,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
  * <p>Immutable.
  */
 public final class CertificateAuthority {
-  private static final int FEWEST_RSA_BITS = 2048;
+  private static final int MIN_RSA_BITS = 2048;
   private static final X500Principal ROOT = new X500Principal("CN=swarm-ca");
   private static final Duration ROOT_LIFE = Duration.ofDays(20 * 365);
   static final Duration BACKDATED = Duration.ofHours(1);
@@ -65,7 +65,7 @@ public final class CertificateAuthority {
   }
 
   /** The least that is left of a root that a swarm changes to. */
-  private static final Duration SHORTEST_ROOT_LIFE = Duration.ofDays(365);
+  private static final Duration MIN_ROOT_LIFE = Duration.ofDays(365);
 
   private final X509Certificate root;
   private final PrivateKey key;
@@ -124,7 +124,7 @@ public final class CertificateAuthority {
             "one: the desired CA certificate cannot contain multiple certificates")
         .that(root.getBasicConstraints() >= 0, "root", root.getSubjectX500Principal(), "a CA")
         .that(
-            root.getNotAfter().toInstant().isAfter(time.now().plus(SHORTEST_ROOT_LIFE)),
+            root.getNotAfter().toInstant().isAfter(time.now().plus(MIN_ROOT_LIFE)),
             "root",
             root.getNotAfter().toInstant(),
             "a year or more of life: CA certificate expires too soon")
@@ -134,10 +134,10 @@ public final class CertificateAuthority {
             key.getAlgorithm(),
             "an EC or RSA key")
         .that(
-            rsaBits(key) == 0 || rsaBits(key) >= FEWEST_RSA_BITS,
+            rsaBits(key) == 0 || rsaBits(key) >= MIN_RSA_BITS,
             "key",
             "RSA with " + rsaBits(key) + " bits",
-            "at least " + FEWEST_RSA_BITS + " bits")
+            "at least " + MIN_RSA_BITS + " bits")
         .that(
             PrivateKeys.arePair(key, root.getPublicKey()),
             "key",

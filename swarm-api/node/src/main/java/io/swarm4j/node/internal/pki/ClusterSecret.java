@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * certificate, so a proof is void on every other connection. Thread-safe.
  */
 public final class ClusterSecret {
-  private static final int SHORTEST = 16;
-  private static final int MOST = 4;
+  private static final int MIN_LENGTH = 16;
+  private static final int MAX_COUNT = 4;
   private static final int ITERATIONS = 100_000;
   private static final int NONCE_BYTES = 32;
   private static final String HMAC = "HmacSHA256";
@@ -70,10 +70,10 @@ public final class ClusterSecret {
     Check check = Check.of("SwarmNode");
     for (String each : stripped) {
       check.that(
-          each.length() >= SHORTEST,
+          each.length() >= MIN_LENGTH,
           "secret",
           each.length() + " characters",
-          "at least " + SHORTEST + " characters, such as the output of `openssl rand -hex 32`");
+          "at least " + MIN_LENGTH + " characters, such as the output of `openssl rand -hex 32`");
       check.that(
           !each.matches("\\$\\{.*}"),
           "secret",
@@ -81,7 +81,11 @@ public final class ClusterSecret {
           "the secret itself: set the variable that the placeholder names");
     }
     check
-        .that(stripped.size() <= MOST, "secret", stripped.size() + " secrets", "at most " + MOST)
+        .that(
+            stripped.size() <= MAX_COUNT,
+            "secret",
+            stripped.size() + " secrets",
+            "at most " + MAX_COUNT)
         .orThrow();
     return stripped;
   }
@@ -131,7 +135,7 @@ public final class ClusterSecret {
     for (SecretKeySpec key : keys) {
       byte[] expected = proof(key, other, session).bytes();
       if (proofs.stream()
-          .limit(MOST)
+          .limit(MAX_COUNT)
           .anyMatch(each -> MessageDigest.isEqual(expected, each.bytes()))) {
         return proof(key, other == Side.CLIENT ? Side.SERVER : Side.CLIENT, session);
       }

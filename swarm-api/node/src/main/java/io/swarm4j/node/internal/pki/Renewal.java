@@ -33,7 +33,7 @@ public final class Renewal implements AutoCloseable {
   private static final double LATEST = 0.8;
   private static final Duration ON_REQUEST = Duration.ofMillis(500);
   private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
-  private static final Duration LONGEST_RETRY = Duration.ofHours(1);
+  private static final Duration MAX_RETRY = Duration.ofHours(1);
 
   private final OwnCredentials own;
   private final Function<RenewRequest, CompletionStage<Certified>> desk;
@@ -142,7 +142,7 @@ public final class Renewal implements AutoCloseable {
         failure.getMessage());
     after(retry);
     Duration longer = retry.multipliedBy(2);
-    retry = longer.compareTo(LONGEST_RETRY) > 0 ? LONGEST_RETRY : longer;
+    retry = longer.compareTo(MAX_RETRY) > 0 ? MAX_RETRY : longer;
   }
 
   @Override

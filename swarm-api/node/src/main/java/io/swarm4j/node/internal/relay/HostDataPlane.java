@@ -139,7 +139,7 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   /** Tells loopback networks apart; empty where that is not known. */
-  static String machine() {
+  public static String machine() {
     try {
       return Files.readString(Path.of("/proc/sys/kernel/random/boot_id")).strip()
           + "/"
@@ -237,7 +237,7 @@ public final class HostDataPlane implements AutoCloseable {
   }
 
   public void start() {
-    loop.execute(this::look);
+    loop.execute(this::check);
   }
 
   /** Leaves the traffic of this machine to another process, if this one carries it. */
@@ -249,8 +249,8 @@ public final class HostDataPlane implements AutoCloseable {
         });
   }
 
-  private void look() {
-    loop.schedule(PERIOD, this::look);
+  private void check() {
+    loop.schedule(PERIOD, this::check);
     View view = state.view();
     boolean byManager = managers.get() instanceof LeaderNetwork own && own.isCarrying();
     if (plane() == null && !byManager && isLedFromElsewhere(view)) {

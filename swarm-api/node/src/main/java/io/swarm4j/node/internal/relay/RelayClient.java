@@ -46,7 +46,7 @@ final class RelayClient implements AutoCloseable {
   /** How soon a task is asked again that did not accept; twice as late each time, to the most. */
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
   private final GrpcEventLoops connections;
   private final Loop loop;
@@ -185,7 +185,7 @@ final class RelayClient implements AutoCloseable {
     private void askLater() {
       loop.schedule(pause, this::ask);
       Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
 
     private void bind() {
@@ -225,7 +225,7 @@ final class RelayClient implements AutoCloseable {
         warned = true;
         LOG.warn("a task on another machine is not reached at {}: {}", place, cause.getMessage());
       }
-      pause = LONGEST_PAUSE;
+      pause = MAX_PAUSE;
       if (!probing) {
         probing = true;
         askLater();

@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoCloseable {
   private static final long HANDSHAKE_SECONDS = 5;
-  private static final long SHORTEST_KEEP_ALIVE_SECONDS = 5;
+  private static final long MIN_KEEP_ALIVE_SECONDS = 5;
   private static final long KEEP_ALIVE_SECONDS = 10;
   private static final int CONNECT_MILLIS = 5000;
   private static final int LARGEST_MESSAGE = 1 << 20;
@@ -86,7 +86,7 @@ final class RelayServer implements ServerCallHandler<byte[], byte[]>, AutoClosea
             .channelType(loops.listening())
             .directExecutor()
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
-            .permitKeepAliveTime(SHORTEST_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .permitKeepAliveTime(MIN_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true)
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS) // ends what a lost machine left
             .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)

@@ -40,7 +40,7 @@ final class RelayedConnection extends ChannelInboundHandlerAdapter {
     /** Asks for the next message. */
     void request();
 
-    /** Ends the call: in good order, or as a socket that is reset. */
+    /** Ends the call: gracefully, or as a socket that is reset. */
     void end(boolean broken);
   }
 

@@ -41,7 +41,7 @@ public final class EarlyCalls {
         .execute(
             () -> {
               waiting.add(call);
-              look();
+              poll();
             });
     Context.current()
         .addListener(
@@ -60,7 +60,7 @@ public final class EarlyCalls {
    * itself, for a request that it now runs on its own. The request has to come first, so that the
    * call finds it done and changes nothing.
    */
-  public void look() {
+  public void poll() {
     if (!waiting.isEmpty() && (manager.isLeading() || !elected.getAsBoolean())) {
       List<CompletableFuture<@Nullable Void>> all = List.copyOf(waiting);
       waiting.clear();

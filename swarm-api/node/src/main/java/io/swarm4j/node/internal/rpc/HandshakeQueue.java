@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandshakeQueue extends ChannelInboundHandlerAdapter {
   static final int AT_A_TIME = 32;
-  static final int MOST_WAITING = 4096;
+  static final int MAX_WAITING = 4096;
 
   /** How long a handshake keeps its turn: a client that stands still must not hold up others. */
   static final long TURN_MILLIS = 500;
@@ -44,7 +44,7 @@ final class HandshakeQueue extends ChannelInboundHandlerAdapter {
       admit(context, connection);
       return;
     }
-    if (waiting.size() >= MOST_WAITING) {
+    if (waiting.size() >= MAX_WAITING) {
       dropOldest();
     }
     Future<?> expiry =

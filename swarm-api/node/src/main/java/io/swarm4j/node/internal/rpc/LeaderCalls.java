@@ -28,7 +28,7 @@ public final class LeaderCalls implements AutoCloseable {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(50);
 
   /** Short, since a lost leader is replaced within about a second and writes wait for the next. */
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
+  private static final Duration MAX_PAUSE = Duration.ofMillis(100);
 
   /** How long a replaced leader may still answer a call; one that runs does so at once. */
   private static final Duration GRACE = Duration.ofMillis(200);
@@ -160,7 +160,7 @@ public final class LeaderCalls implements AutoCloseable {
                   loop.execute(() -> end(present, () -> answered(asked, value, failure))));
     }
 
-    /** Treats the present try as timed out, unless it is answered first. */
+    /** Treats the current try as timed out, unless it is answered first. */
     void abandonSoon() {
       int present = tries;
       loop.schedule(GRACE, () -> end(present, this::round));
@@ -212,7 +212,7 @@ public final class LeaderCalls implements AutoCloseable {
             }
           });
       Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : longer;
+      pause = longer.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : longer;
     }
   }
 }

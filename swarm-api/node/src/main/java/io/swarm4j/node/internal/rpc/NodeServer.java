@@ -41,8 +41,8 @@ public final class NodeServer implements AutoCloseable {
   /** How long a connection may stay without any call: few nodes call that seldom. */
   private static final long IDLE_SECONDS = 10;
 
-  private static final long SHORTEST_KEEP_ALIVE_SECONDS = 5;
-  private static final int MOST_CALLS_PER_CONNECTION = 100;
+  private static final long MIN_KEEP_ALIVE_SECONDS = 5;
+  private static final int MAX_CALLS_PER_CONNECTION = 100;
   private static final long CLOSE_SECONDS = 2;
 
   private final Server server;
@@ -156,8 +156,8 @@ public final class NodeServer implements AutoCloseable {
             .directExecutor()
             .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
             .maxConnectionIdle(IDLE_SECONDS, TimeUnit.SECONDS)
-            .permitKeepAliveTime(SHORTEST_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-            .maxConcurrentCallsPerConnection(MOST_CALLS_PER_CONNECTION)
+            .permitKeepAliveTime(MIN_KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .maxInboundMessageSize(LARGEST_MESSAGE)
             .maxInboundMetadataSize(LARGEST_HEADERS)
             .addStreamTracerFactory(limiter)

@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 final class Outbox<A> {
   /** Messages that may gather while a node does not read. */
-  private static final int MOST_WAITING = 1024;
+  private static final int MAX_WAITING = 1024;
 
   private final ServerCall<?, A> call;
   private final int most;
@@ -20,7 +20,7 @@ final class Outbox<A> {
 
   /** Opens the way back to the caller. */
   Outbox(ServerCall<?, A> call) {
-    this(call, MOST_WAITING);
+    this(call, MAX_WAITING);
   }
 
   private Outbox(ServerCall<?, A> call, int most) {

@@ -67,7 +67,7 @@ public final class RemoteManagers implements Managers {
   }
 
   /**
-   * Drops what arrives late on an earlier connection: the present leader does not expect it here.
+   * Drops what arrives late on an earlier connection: the current leader does not expect it here.
    */
   private synchronized void pass(Connection from, FromManager message) {
     if (from == resumed) {

@@ -20,7 +20,7 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     implements ServerInterceptor {
   private static final int LARGEST_REQUEST = 64 << 10;
   private static final long SECONDS = 5;
-  private static final int MOST = 256;
+  private static final int MAX_COUNT = 256;
 
   private static final Context.Key<Measure> MEASURE = Context.key("swarm4j-stranger");
 
@@ -46,7 +46,7 @@ final class UnauthenticatedCallLimiter extends ServerStreamTracer.Factory
     if (!isUnauthenticated(call.getMethodDescriptor().getFullMethodName())) {
       return next.startCall(call, headers);
     }
-    if (unfinished.incrementAndGet() > MOST) {
+    if (unfinished.incrementAndGet() > MAX_COUNT) {
       unfinished.decrementAndGet();
       call.close(
           Status.UNAVAILABLE.withDescription("too many nodes join at a time; try again"),

@@ -1,7 +1,7 @@
 package io.swarm4j.node.internal.rpc;
 
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.AT_A_TIME;
-import static io.swarm4j.node.internal.rpc.HandshakeQueue.MOST_WAITING;
+import static io.swarm4j.node.internal.rpc.HandshakeQueue.MAX_WAITING;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.TURN_MILLIS;
 import static io.swarm4j.node.internal.rpc.HandshakeQueue.WAIT_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +66,7 @@ class HandshakeQueueTest {
 
   @Test
   void theOldestConnectionIsClosedWhenTooManyWait() {
-    connect(AT_A_TIME + MOST_WAITING + 1);
+    connect(AT_A_TIME + MAX_WAITING + 1);
 
     assertThat(clients).filteredOn(each -> !each.isOpen()).containsExactly(clients.get(AT_A_TIME));
   }

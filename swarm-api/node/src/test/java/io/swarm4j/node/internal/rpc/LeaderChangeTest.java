@@ -43,7 +43,7 @@ class LeaderChangeTest {
             new Store.Leadership() {
               @Override
               public void gained() {
-                early.look();
+                early.poll();
                 order.add("what this manager's own users have asked for");
               }
 
@@ -52,7 +52,7 @@ class LeaderChangeTest {
 
               @Override
               public void termBegan() {
-                early.look();
+                early.poll();
               }
             });
     manager.open();

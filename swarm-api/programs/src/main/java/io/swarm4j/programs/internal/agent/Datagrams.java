@@ -23,7 +23,7 @@ public final class Datagrams {
   /** How long an answer of the parent is used; after it, a flow may move to another task. */
   private static final long FRESH_NANOS = 1_000_000_000L;
 
-  private static final int MOST_ANSWERS = 4096;
+  private static final int MAX_ANSWERS = 4096;
   private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
 
   /** For each socket, what the places that it has sent to stand for. */
@@ -93,7 +93,7 @@ public final class Datagrams {
     long now = System.nanoTime();
     Answer answer = ANSWERS.get(key);
     if (answer == null || now - answer.at > FRESH_NANOS) {
-      if (ANSWERS.size() > MOST_ANSWERS) {
+      if (ANSWERS.size() > MAX_ANSWERS) {
         ANSWERS.clear();
       }
       answer = new Answer(Parent.ask(question, arguments), now);

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /** Has the parent resolve names. From Java 18 on, the JDK calls this as a resolver provider. */
 public final class Names {
-  private static final int LONGEST = 1024;
+  private static final int MAX_LENGTH = 1024;
 
   static {
     // The JDK reads this after its first look-up, and its own default hides the system property.
@@ -27,7 +27,7 @@ public final class Names {
 
   /** The addresses of a name, for Java 17. */
   public static InetAddress[] byName(Object platform, String name) throws UnknownHostException {
-    if (name.length() > LONGEST) {
+    if (name.length() > MAX_LENGTH) {
       throw new UnknownHostException(name);
     }
     String[] literals = ask(Parent.RESOLVE, name).split(" ");

@@ -1,0 +1,82 @@
+package io.swarm4j.internal;
+
+import io.soabase.recordbuilder.core.RecordBuilder;
+import io.swarm4j.Admission;
+import io.swarm4j.ImageResolver;
+import io.swarm4j.NodeOptions;
+import io.swarm4j.RuntimeFactory;
+import io.swarm4j.agent.jvm.JvmImages;
+import io.swarm4j.event.AuditTrail;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.scheduler.PlacementOptions;
+import io.swarm4j.stream.AccessPolicy;
+import io.swarm4j.time.Time;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The options of a swarm, as set on its builder. */
+@RecordBuilder
+public record SwarmOptions(
+    String name,
+    List<NodeOptions> nodes,
+    JvmImages images,
+    @Nullable RuntimeFactory runtime,
+    Map<String, RuntimeFactory> runtimeOf,
+    List<RuntimeFactory> addedRuntimes,
+    Time time,
+    ClusterSpec cluster,
+    PlacementOptions placement,
+    @Nullable Path dataDirectory,
+    boolean network,
+    boolean localhost,
+    boolean faults,
+    @Nullable Subnet block,
+    Duration startTimeout,
+    AccessPolicy access,
+    AuditTrail audit,
+    ImageResolver registry,
+    List<Admission> admission) {
+
+  public SwarmOptions {
+    nodes = List.copyOf(nodes);
+    admission = List.copyOf(admission);
+    runtimeOf = Map.copyOf(runtimeOf);
+    addedRuntimes = List.copyOf(addedRuntimes);
+  }
+
+  /** Begins with the usual: no nodes, no network, nothing kept. */
+  public static SwarmOptionsBuilder named(String name, Time time) {
+    return SwarmOptionsBuilder.builder()
+        .name(name)
+        .nodes(List.of())
+        .images(JvmImages.NONE)
+        .runtimeOf(Map.of())
+        .addedRuntimes(List.of())
+        .admission(List.of())
+        .time(time)
+        .cluster(ClusterSpec.DEFAULT)
+        .placement(PlacementOptions.DEFAULT)
+        .startTimeout(Duration.ofSeconds(30))
+        .access(AccessPolicy.OPEN)
+        .audit(new AuditTrail(time.now()))
+        .registry(ImageResolver.NONE);
+  }
+
+  /** The host names of the first managers, which share the log. */
+  public List<String> managers() {
+    return nodes.stream()
+        .filter(node -> node.role() == NodeRole.MANAGER)
+        .map(NodeOptions::name)
+        .toList();
+  }
+
+  /** What makes the runtime of a node; null for tasks in this JVM. */
+  public @Nullable RuntimeFactory runtimeFor(NodeOptions node) {
+    return runtimeOf.getOrDefault(node.name(), runtime);
+  }
+}

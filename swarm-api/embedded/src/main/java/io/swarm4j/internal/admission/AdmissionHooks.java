@@ -1,0 +1,171 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.Admission;
+import io.swarm4j.agent.BlockingWork;
+import io.swarm4j.internal.explain.Sentences;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.PermissionDeniedException;
+import io.swarm4j.store.View;
+import io.swarm4j.time.Loop;
+import io.swarm4j.time.RealTime;
+import io.swarm4j.time.Time;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the links of a manager in turn, until each has seen and accepted the specs that are to be
+ * stored. Those of users run on threads of their own, within their time limits. Thread-safe.
+ */
+final class AdmissionHooks implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AdmissionHooks.class);
+
+  /** Passes through the chain after which links that keep changing a spec refuse it. */
+  private static final int MAX_PASSES = 4;
+
+  private static final Duration MAX_LIMIT = Duration.ofSeconds(20);
+
+  private final List<Admission> links;
+  private final List<Duration> limits;
+  private final boolean virtual;
+  private final BlockingWork work;
+
+  AdmissionHooks(List<Admission> links, Time time, String thread, Loop timers) {
+    this.links = List.copyOf(links);
+    this.limits = links.stream().map(Admission::timeLimit).toList();
+    Check check = Check.of("Admission");
+    limits.forEach(
+        limit ->
+            check.that(
+                limit.toMillis() > 0 && limit.compareTo(MAX_LIMIT) <= 0,
+                "timeLimit",
+                limit,
+                "1ms to 20s, because a follower waits 30s for the leader"));
+    check.orThrow();
+    this.virtual = time instanceof VirtualTime;
+    this.work = new BlockingWork(virtual ? new RealTime() : time, thread, timers);
+  }
+
+  boolean isEmpty() {
+    return links.isEmpty();
+  }
+
+  /** Whether none is a user's code: {@link #review} then answers at once, on any thread. */
+  boolean areBuiltIn() {
+    return links.stream().allMatch(RestrictedProfile.class::isInstance);
+  }
+
+  /** The proposals as the links have left them, in the same order; fails if one is refused. */
+  CompletableFuture<List<Proposal>> review(List<Proposal> proposals, View state) {
+    return from(0, 0, proposals, state);
+  }
+
+  /**
+   * @param step how many calls of links there were
+   * @param agreed how many links in a row have accepted the proposals as they are now
+   */
+  private CompletableFuture<List<Proposal>> from(
+      int step, int agreed, List<Proposal> proposals, View state) {
+    if (agreed == links.size()) {
+      return CompletableFuture.completedFuture(proposals);
+    }
+    if (step == MAX_PASSES * links.size()) {
+      return CompletableFuture.failedFuture(
+          new PermissionDeniedException(
+              "the admission links keep changing "
+                  + names(proposals)
+                  + "; a link must not change its own result, nor undo that of another"));
+    }
+    return ask(step % links.size(), proposals, state)
+        .thenCompose(left -> from(step + 1, left.equals(proposals) ? agreed + 1 : 1, left, state));
+  }
+
+  private CompletableFuture<List<Proposal>> ask(int index, List<Proposal> proposals, View state) {
+    if (links.get(index) instanceof RestrictedProfile) {
+      return CompletableFuture.supplyAsync(() -> call(index, proposals, state), Runnable::run);
+    }
+    Duration limit = limits.get(index);
+    Callable<Optional<List<Proposal>>> call = () -> Optional.of(call(index, proposals, state));
+    return (virtual ? awaited(limit, call) : work.callWithin(limit, call, Optional::empty))
+        .thenApply(answer -> answer.orElseThrow(() -> late(index, proposals, limit)));
+  }
+
+  /** Virtual time stands still during the call, so that a run replays from its seed. */
+  private <T> CompletableFuture<Optional<T>> awaited(Duration limit, Callable<Optional<T>> call) {
+    CompletableFuture<Optional<T>> answer = work.callUntilDone(call);
+    try {
+      answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+      answer.completeExceptionally(stop);
+    } catch (ExecutionException | TimeoutException failedOrLate) {
+      answer.complete(Optional.empty()); // a failure stays one
+    }
+    return answer;
+  }
+
+  /** The faults of all objects are reported together. */
+  private List<Proposal> call(int index, List<Proposal> proposals, View state) {
+    List<Proposal> left = new ArrayList<>();
+    List<Fault> faults = new ArrayList<>();
+    for (Proposal proposal : proposals) {
+      HookRequest request = new HookRequest(proposal, state);
+      try {
+        links.get(index).review(request);
+      } catch (InvalidSpecException refused) {
+        for (Fault fault : refused.faults()) {
+          faults.add(proposals.size() == 1 ? fault : fault.under(proposal.name()));
+        }
+      } catch (PermissionDeniedException refused) {
+        throw refused;
+      } catch (Exception | Error failure) {
+        throw failed(index, proposal, failure);
+      }
+      left.add(request.proposal());
+    }
+    if (!faults.isEmpty()) {
+      throw new InvalidSpecException(faults);
+    }
+    return left;
+  }
+
+  /** A tenant does not get the text of the failure, which may be about others. */
+  private static PermissionDeniedException failed(int index, Proposal proposal, Throwable failure) {
+    String text = proposal + " is not admitted: admission link " + (index + 1) + " failed";
+    LOG.warn("scope='{}': {}", proposal.scope(), text, failure);
+    return proposal.scope().isEmpty()
+        ? new PermissionDeniedException(text + " with " + failure, failure)
+        : new PermissionDeniedException(text + "; the manager's log says why");
+  }
+
+  private static PermissionDeniedException late(int index, List<Proposal> asked, Duration limit) {
+    String text =
+        names(asked)
+            + " is not admitted: admission link "
+            + (index + 1)
+            + " did not answer within "
+            + Sentences.span(limit);
+    LOG.warn("scope='{}': {}", asked.get(0).scope(), text);
+    return new PermissionDeniedException(text + "; try again");
+  }
+
+  private static String names(List<Proposal> proposals) {
+    return (proposals.size() == 1 ? "" : "the request with ") + proposals.get(0);
+  }
+
+  @Override
+  public void close() {
+    work.close();
+  }
+}

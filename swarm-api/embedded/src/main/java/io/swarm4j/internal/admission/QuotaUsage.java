@@ -1,0 +1,223 @@
+package io.swarm4j.internal.admission;
+
+import static io.swarm4j.model.internal.QuotaAmounts.ofTask;
+import static io.swarm4j.model.internal.QuotaAmounts.product;
+import static io.swarm4j.model.internal.QuotaAmounts.sum;
+
+import io.swarm4j.model.ChangePolicy;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.Hold;
+import io.swarm4j.model.JobPolicy;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.ScopeQuota.Resource;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.model.Volume;
+import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.model.internal.ReleaseLabels;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.State;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What some objects count for in the quota of their scope. That includes what the swarm may start
+ * for them without a further request: scheduled runs, and the release that a roll-out returns to.
+ */
+final class QuotaUsage {
+  private final State state;
+  private final Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
+  private final Set<String> volumeNames = new HashSet<>();
+
+  /** By service, how many volumes it asks for whose names have placeholders. */
+  private final Map<String, Long> slotVolumes = new HashMap<>();
+
+  /** The jobs that held releases are about to run, in lower case. */
+  private final Set<String> expectedJobs = new HashSet<>();
+
+  QuotaUsage(State whole, Collection<StoreObject> objects) {
+    this.state = whole;
+    for (StoreObject object : objects) {
+      if (object instanceof Service service && !service.isRemoved()) {
+        expectJobsOf(service);
+      }
+    }
+    for (StoreObject object : objects) {
+      if (object instanceof Service service && !service.isRemoved()) {
+        add(service);
+      } else if (object instanceof Network) {
+        add(Resource.NETWORKS, 1);
+      } else if (object instanceof Secret) {
+        add(Resource.SECRETS, 1);
+      } else if (object instanceof Config) {
+        add(Resource.CONFIGS, 1);
+      }
+    }
+    Map<String, Set<String>> stored = new HashMap<>();
+    for (StoreObject object : objects) {
+      if (object instanceof Volume volume) {
+        volume.claims().stream()
+            .map(Volume.Claim::service)
+            .filter(slotVolumes::containsKey)
+            .findFirst()
+            .filter(service -> !volumeNames.contains(volume.name()))
+            .map(service -> stored.computeIfAbsent(service, first -> new HashSet<>()))
+            .orElse(volumeNames)
+            .add(volume.name());
+      }
+    }
+    add(Resource.VOLUMES, volumeNames.size());
+    slotVolumes.forEach(
+        (service, wanted) ->
+            add(Resource.VOLUMES, Math.max(wanted, stored.getOrDefault(service, Set.of()).size())));
+  }
+
+  long of(Resource resource) {
+    return amounts.getOrDefault(resource, 0L);
+  }
+
+  private void add(Resource resource, long amount) {
+    amounts.merge(resource, amount, QuotaAmounts::sum);
+  }
+
+  private void expectJobsOf(Service service) {
+    Hold hold = service.hold();
+    if (hold != null && hold.stage() == Hold.Stage.JOBS) {
+      service.spec().effectiveUpdate().before().stream()
+          .flatMap(name -> ReleaseLabels.jobNames(service.spec(), name).stream())
+          .forEach(name -> expectedJobs.add(name.toLowerCase(Locale.ROOT)));
+    }
+  }
+
+  private void add(Service service) {
+    ServiceSpec spec = service.spec();
+    boolean expected = expectedJobs.contains(service.name().toLowerCase(Locale.ROOT));
+    long tasks = Math.max(tasks(state, service), expected ? slots(state, spec) : 0);
+    Hold hold = service.hold();
+    ServiceSpec stable = hold == null ? null : service.specAt(hold.stableVersion());
+    List<ServiceSpec> running =
+        state.tasksOf(service.id()).stream()
+            .filter(task -> task.isDesiredAlive() && !task.state().isTerminal())
+            .map(task -> Objects.requireNonNullElse(service.specAt(task.specVersion()), spec))
+            .toList();
+    ServiceSpec wayBack = wayBack(service, running);
+    for (Resource resource : QuotaAmounts.OF_TASKS) {
+      long wanted = product(tasks, ofTask(spec, resource));
+      long present =
+          running.stream()
+              .map(each -> ofTask(each, resource))
+              .sorted(Comparator.reverseOrder())
+              .limit(tasks) // the others are about to end
+              .reduce(0L, QuotaAmounts::sum);
+      long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
+      if (stable != null) { // all but the canaries run it, and an abort returns to it
+        long slots = Math.max(slots(state, spec), slots(state, stable));
+        long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));
+        back = Math.max(back, sum(product(slots, ofTask(stable, resource)), canaries));
+      }
+      add(resource, Math.max(wanted, Math.max(present, back)));
+    }
+    add(Resource.SERVICES, 1);
+    add(Resource.PORTS, Math.max(ports(spec), wayBack == null ? 0 : ports(wayBack)));
+    for (Mount mount : spec.task().container().mounts()) {
+      String source = mount.type() == Mount.MountType.VOLUME ? mount.source() : null;
+      if (source != null && source.contains("{{")) {
+        slotVolumes.merge(service.name(), slots(state, spec), Long::sum);
+      } else if (source != null) {
+        volumeNames.add(source);
+      }
+    }
+  }
+
+  private static int ports(ServiceSpec spec) {
+    return spec.endpoint().ports().size();
+  }
+
+  /** The spec that a failure of the roll-out would put in force; null if there is none. */
+  private static @Nullable ServiceSpec wayBack(Service service, List<ServiceSpec> running) {
+    ServiceSpec now = service.spec();
+    ServiceSpec good = service.previousSpec();
+    boolean open =
+        ServiceWrites.wayBack(service) != null
+            || (service.updateStatus() == null // the updater has not looked yet
+                && running.stream().anyMatch(each -> !each.task().equals(now.task())));
+    if (good == null
+        || !open
+        || now.effectiveUpdate().failureAction() != UpdatePolicy.FailureAction.ROLLBACK) {
+      return null;
+    }
+    ServiceSpec begun =
+        service.history().stream()
+            .filter(revision -> revision.version() > service.previousVersion())
+            .min(Comparator.comparingLong(SpecRevision::version))
+            .map(SpecRevision::spec)
+            .orElse(now);
+    return begun.mode().equals(now.mode()) ? good : good.withMode(now.mode());
+  }
+
+  /** How many tasks a service counts for. */
+  static long tasks(State whole, Service service) {
+    ServiceSpec spec = service.spec();
+    long slots = slots(whole, spec);
+    if (spec.mode().isJob()) {
+      return product(slots, runs(service));
+    }
+    // One extra task is free, so that a scope at its quota can still update without a gap.
+    long extra =
+        Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
+    return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);
+  }
+
+  private static long canaries(State whole, Service service) {
+    ServiceSpec spec = service.spec();
+    return service.hold() == null ? 0 : spec.effectiveUpdate().canariesOf((int) slots(whole, spec));
+  }
+
+  private static long extra(UpdatePolicy policy, long slots) {
+    if (policy.order() != UpdatePolicy.UpdateOrder.START_FIRST) {
+      return 0;
+    }
+    return policy.parallelism() == 0 ? slots : Math.min(slots, policy.parallelism());
+  }
+
+  private static long slots(State whole, ServiceSpec spec) {
+    if (spec.mode() instanceof ServiceMode.Replicated replicated) {
+      return replicated.replicas();
+    }
+    return spec.mode() instanceof ServiceMode.ReplicatedJob job
+        ? Math.min(job.maxConcurrent(), job.totalCompletions())
+        : Math.max(1, whole.nodes().stream().filter(spec.task().placement()::allows).count());
+  }
+
+  /** The runs of a job that are active, or that can begin without a request for one. */
+  private static long runs(Service job) {
+    JobPolicy policy = job.spec().effectiveJob();
+    JobStatus status = job.job();
+    long active = status == null ? 0 : status.active().size();
+    if (policy.schedule() != null) {
+      return Math.max(active, Math.max(1, policy.concurrentRuns()));
+    }
+    boolean begins =
+        status == null
+            || status.specVersion() != job.specVersion()
+            || job.spec().task().container().payloads().stream()
+                .anyMatch(each -> each.onChange() == ChangePolicy.RESTART);
+    return policy.runsAtOnce() && begins ? Math.max(active, 1) : active;
+  }
+}

@@ -1,0 +1,405 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.internal.LabelWarnings;
+import io.swarm4j.internal.cron.CronCalendar;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Dependency;
+import io.swarm4j.model.Drain;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.Ip;
+import io.swarm4j.model.JobSchedule;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NodeLabels;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.TaskSpec;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dns.MemberNames;
+import io.swarm4j.network.endpoint.ServiceBalancing;
+import io.swarm4j.network.ports.PortConflicts;
+import io.swarm4j.orchestrator.DependencyCycle;
+import io.swarm4j.scheduler.ClusterVolumes;
+import io.swarm4j.store.State;
+import io.swarm4j.store.VersionedNames;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a spec must satisfy beyond its own fields: that names are free and references lead
+ * somewhere. All faults are reported together, before anything is stored. These checks come first
+ * in the {@link AdmissionChain}, and again for what a link has changed.
+ */
+public final class SpecValidator {
+  private final State state;
+  private final Function<ContainerSpec, List<Fault>> unanswerable;
+  private final TemplateCheck templates;
+  private final Map<String, ServiceSpec> together = new HashMap<>();
+  private boolean clusterVolumes;
+
+  /**
+   * Admission to a state.
+   *
+   * @param unanswerable finds the probes of a container that no node could answer
+   * @param together services that are created or changed in the same step, and may refer to each
+   *     other
+   */
+  public SpecValidator(
+      State state,
+      Function<ContainerSpec, List<Fault>> unanswerable,
+      Collection<ServiceSpec> together) {
+    this.state = state;
+    this.unanswerable = unanswerable;
+    this.templates = new TemplateCheck(state);
+    together.forEach(spec -> this.together.put(key(spec.name()), spec));
+  }
+
+  /** Admits mounts of cluster volumes, if the program has told the scheduler where they are. */
+  public SpecValidator knowing(ClusterVolumes volumes) {
+    clusterVolumes = !ClusterVolumes.NONE.equals(volumes);
+    return this;
+  }
+
+  /**
+   * Refuses a service that must not be created.
+   *
+   * @return the spec to store, which the links may have changed
+   */
+  public ServiceSpec newService(ServiceSpec wanted) {
+    ServiceSpec spec = AdmissionRun.admitted(state, null, wanted);
+    WorkerCheck.keeps(null, spec);
+    Service taken = state.serviceNamed(spec.name());
+    if (taken != null) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          "name conflicts with an existing object: service " + taken.name() + " already exists");
+    }
+    references(spec, null, null).orThrow();
+    return spec;
+  }
+
+  /**
+   * Refuses a spec that a service must not get.
+   *
+   * @return the spec to store, which the links may have changed
+   */
+  public ServiceSpec changedService(Service service, ServiceSpec wanted) {
+    ServiceSpec spec = AdmissionRun.admitted(state, service, wanted);
+    requireChangeable(service, spec);
+    LabelWarnings.log(service.spec(), spec);
+    return spec;
+  }
+
+  /** The same checks for a service that the state has already. */
+  void storedService(@Nullable Service before, Service after) {
+    if (before == null) {
+      WorkerCheck.keeps(null, after.spec());
+      references(after.spec(), after.id(), null).orThrow();
+    } else {
+      requireChangeable(before, after.spec());
+    }
+  }
+
+  private void requireChangeable(Service service, ServiceSpec spec) {
+    WorkerCheck.keeps(service.spec(), spec);
+    references(spec, service.id(), service.spec())
+        .that(
+            spec.name().equals(service.name()),
+            Fault.Code.UNSUPPORTED,
+            "name",
+            spec.name(),
+            service.name() + ": renaming services is not supported")
+        .that(
+            spec.mode().getClass() == service.spec().mode().getClass(),
+            Fault.Code.UNSUPPORTED,
+            "mode",
+            spec.mode(),
+            service.spec().mode().getClass().getSimpleName()
+                + ": service mode change is not allowed")
+        .orThrow();
+  }
+
+  /**
+   * Refuses what nodes declare, if no service may have it.
+   *
+   * @param present the worker that it is to change or replace; null if there is none
+   */
+  public void declaredService(@Nullable Service present, ServiceSpec spec) {
+    references(spec, present == null ? null : present.id(), present == null ? null : present.spec())
+        .orThrow();
+  }
+
+  private Check references(
+      ServiceSpec spec, @Nullable ServiceId self, @Nullable ServiceSpec before) {
+    SpecLimits.check(spec, before);
+    Check check = Check.of("ServiceSpec");
+    TaskSpec task = spec.task();
+    for (int i = 0; i < task.networks().size(); i++) {
+      network(spec, task.networks().get(i), "task.networks[" + i + "]", check);
+    }
+    payloads(task.container(), check);
+    unanswerable
+        .apply(task.container())
+        .forEach(fault -> check.addAll(List.of(fault.under("task.container"))));
+    check.addAll(templates.faults(spec, before));
+    JobSchedule schedule = spec.effectiveJob().schedule();
+    if (schedule != null) {
+      check.addAll(CronCalendar.faults(schedule, state.cluster().featureLevel()));
+    }
+    check.addAll(PortConflicts.check(state, spec, self, other -> together.get(key(other.name()))));
+    labels(spec, ServiceBalancing::of, check);
+    labels(spec, MemberNames::of, check);
+    labels(spec, MovePolicy::of, check);
+    String routes = spec.labels().getOrDefault(NetworkLookup.ROUTER_LABEL, "false");
+    check.that(
+        routes.equals("true") || routes.equals("false"),
+        "labels." + NetworkLookup.ROUTER_LABEL,
+        routes,
+        "true or false");
+    dependencies(spec, check);
+    ReleaseCheck.check(check, spec, before, this::specNamed, together.isEmpty());
+    size(spec, before, check);
+    mounts(spec, before, check);
+    new QuotaCheck(state, together.values()).check(check, spec, before);
+    return check;
+  }
+
+  /** Guards against some zeros too many; a service may stay as large as it is. */
+  private void size(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
+    int limit = state.cluster().spec().replicaLimit();
+    int wanted = wanted(spec);
+    check.that(
+        wanted <= limit || (before != null && wanted <= wanted(before)),
+        "mode.replicas",
+        wanted,
+        "at most " + limit + ", the swarm's replicaLimit; raise the limit if you need more");
+  }
+
+  /** No node could mount a cluster volume; a service that was stored with one may keep it. */
+  private void mounts(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
+    List<Mount> mounts = spec.task().container().mounts();
+    for (int i = 0; i < mounts.size() && !clusterVolumes; i++) {
+      Mount mount = mounts.get(i);
+      check.that(
+          mount.type() != Mount.MountType.CLUSTER
+              || (before != null && before.task().container().mounts().contains(mount)),
+          Fault.Code.UNSUPPORTED,
+          "task.container.mounts[" + i + "].type",
+          "cluster",
+          "volume: cluster (CSI) volumes are not supported; use a named volume with the label"
+              + " swarm4j.moves.local-data=requires, or a volume driver for shared storage");
+    }
+  }
+
+  private static int wanted(ServiceSpec spec) {
+    if (spec.mode() instanceof ServiceMode.Replicated replicated) {
+      return replicated.replicas();
+    }
+    return spec.mode() instanceof ServiceMode.ReplicatedJob job
+        ? Math.min(job.maxConcurrent(), job.totalCompletions())
+        : 0;
+  }
+
+  private static void labels(ServiceSpec spec, Consumer<Map<String, String>> reader, Check check) {
+    try {
+      reader.accept(spec.labels());
+    } catch (InvalidSpecException bad) {
+      for (Fault fault : bad.faults()) {
+        String label = fault.path().substring("ServiceSpec.".length());
+        check.that(false, fault.code(), label, fault.value(), fault.accepted());
+      }
+    }
+  }
+
+  private void payloads(ContainerSpec container, Check check) {
+    for (PayloadReference reference : container.payloads()) {
+      String kind = reference.isSecret() ? "secret" : "config";
+      check.that(
+          VersionedNames.payload(state, reference) != null,
+          Fault.Code.UNKNOWN_REFERENCE,
+          "task.container." + kind + "s",
+          reference.target(),
+          "an existing " + kind + "; create it first");
+    }
+  }
+
+  /** Refuses labels of a node that are for the swarm and have no meaning. */
+  public static Map<String, String> nodeLabels(Map<String, String> labels) {
+    NodeLabels.check(labels);
+    Drain.timeout(labels);
+    return labels;
+  }
+
+  /** That a template is one, as far as that can be told without the service that uses it. */
+  public static void payload(VersionedPayload payload) {
+    if (payload.templated()) {
+      Check check = Check.of(payload.which().secret() ? "SecretSpec" : "ConfigSpec");
+      check.addAll(TemplateCheck.read(payload).faults("data")).orThrow();
+    }
+  }
+
+  /** That the services exist that a service depends on, and that none waits for it in turn. */
+  private void dependencies(ServiceSpec spec, Check check) {
+    List<Dependency> dependencies = spec.task().dependsOn();
+    if (dependencies.isEmpty()) {
+      return;
+    }
+    Map<String, List<String>> waits = reachable(spec);
+    for (int i = 0; i < dependencies.size(); i++) {
+      String wanted = dependencies.get(i).service();
+      check.that(
+          waits.containsKey(key(wanted)),
+          Fault.Code.UNKNOWN_REFERENCE,
+          "task.dependsOn[" + i + "]",
+          wanted,
+          "an existing service; create it first");
+    }
+    List<String> cycle = DependencyCycle.from(key(spec.name()), waits, new HashSet<>());
+    check.that(
+        cycle.isEmpty(),
+        Fault.Code.CONTRADICTION,
+        "task.dependsOn",
+        String.join(" -> ", cycle),
+        "services that do not wait for each other; leave out one of these");
+  }
+
+  /** The dependencies of a service and of all that it waits for, directly or not, by name. */
+  private Map<String, List<String>> reachable(ServiceSpec spec) {
+    Map<String, List<String>> waits = new HashMap<>(Map.of(key(spec.name()), dependenciesOf(spec)));
+    Deque<String> open = new ArrayDeque<>(dependenciesOf(spec));
+    while (!open.isEmpty()) {
+      String name = open.remove();
+      if (!waits.containsKey(name)) {
+        ServiceSpec other = specNamed(name);
+        if (other != null) {
+          List<String> next = dependenciesOf(other);
+          waits.put(name, next);
+          open.addAll(next);
+        }
+      }
+    }
+    return waits;
+  }
+
+  /** The spec that a service has, or gets in the same step; null if there is no such service. */
+  private @Nullable ServiceSpec specNamed(String name) {
+    Service stored = state.serviceNamed(name);
+    return together.getOrDefault(key(name), stored == null ? null : stored.spec());
+  }
+
+  private static List<String> dependenciesOf(ServiceSpec spec) {
+    return spec.task().dependsOn().stream()
+        .map(Dependency::service)
+        .map(SpecValidator::key)
+        .toList();
+  }
+
+  private static String key(String serviceName) {
+    return serviceName.toLowerCase(Locale.ROOT);
+  }
+
+  private void network(ServiceSpec spec, NetworkAttachmentSpec wish, String path, Check check) {
+    Network network = NetworkLookup.find(state, wish.network());
+    check.that(
+        network != null,
+        Fault.Code.UNKNOWN_REFERENCE,
+        path,
+        wish.network(),
+        "an existing network; create it first");
+    if (network == null) {
+      return;
+    }
+    check.that(
+        !network.spec().ingress(),
+        Fault.Code.CONTRADICTION,
+        path,
+        wish.network(),
+        "another network: Service cannot be explicitly attached to the ingress network \""
+            + network.name()
+            + "\"");
+    Ip address = wish.address();
+    if (address != null) {
+      boolean single = spec.mode() instanceof ServiceMode.Replicated mode && mode.replicas() <= 1;
+      check
+          .that(
+              single,
+              Fault.Code.CONTRADICTION,
+              path + ".address",
+              address,
+              "no fixed address on a service with more than one task")
+          .that(
+              pools(network).stream().anyMatch(pool -> pool.subnet().contains(address)),
+              path + ".address",
+              address,
+              "an address inside "
+                  + pools(network).stream().map(pool -> pool.subnet().toString()).toList());
+    }
+  }
+
+  /** The subnets that a network has, or is to get. */
+  public static List<NetworkSpec.IpPool> pools(Network network) {
+    return network.pools().isEmpty() ? network.spec().pools() : network.pools();
+  }
+
+  /**
+   * Refuses a network that cannot be.
+   *
+   * @param surroundings what it has to fit into
+   */
+  public static void newNetwork(State state, NetworkSpec spec, NetworkSurroundings surroundings) {
+    LabelWarnings.log("network", spec.name(), spec.labels());
+    Network taken = state.networkNamed(spec.name());
+    if (taken != null) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS, "network with name " + taken.name() + " already exists");
+    }
+    network(state, spec, null, surroundings);
+  }
+
+  /** The same checks for a network that the state has already. */
+  static void storedNetwork(State state, Network network, NetworkSurroundings surroundings) {
+    network(state, network.spec(), network.id(), surroundings);
+  }
+
+  private static void network(
+      State state, NetworkSpec spec, @Nullable NetworkId self, NetworkSurroundings surroundings) {
+    Check check = Check.of("NetworkSpec");
+    Network ingress = NetworkLookup.ingress(state);
+    check.that(
+        !spec.ingress() || ingress == null || ingress.id().equals(self),
+        Fault.Code.IN_USE,
+        "ingress",
+        true,
+        "false: ingress network ("
+            + (ingress == null ? "" : ingress.id())
+            + ") is already present");
+    check.that(
+        !spec.ingress() || state.confinedTo().isEmpty(),
+        Fault.Code.UNSUPPORTED,
+        "ingress",
+        true,
+        "false: the ingress network is the operator's");
+    check.addAll(surroundings.check(state, spec, self));
+    check.orThrow();
+  }
+}

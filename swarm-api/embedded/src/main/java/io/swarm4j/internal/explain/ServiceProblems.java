@@ -1,0 +1,169 @@
+package io.swarm4j.internal.explain;
+
+import io.swarm4j.Convergence.Problem;
+import io.swarm4j.PortProblem;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.internal.TaskEnds;
+import io.swarm4j.store.View;
+import io.swarm4j.store.internal.TaskErrors;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * What keeps the tasks of one service, or the service as a whole, from being what they should be.
+ */
+public final class ServiceProblems {
+  private final View view;
+  private final Service service;
+  private final Instant now;
+  private final WaitReasons waits;
+  private final List<Problem> found = new ArrayList<>();
+
+  private ServiceProblems(View view, Service service, PlacementModels placement, Instant now) {
+    this.view = view;
+    this.service = service;
+    this.now = now;
+    this.waits = new WaitReasons(view, placement, now);
+  }
+
+  /**
+   * All that is wrong now.
+   *
+   * @param ports published ports of the service that are not open
+   * @param steady how long a task has to run before it counts
+   */
+  static List<Problem> of(
+      View view,
+      Service service,
+      List<PortProblem> ports,
+      PlacementModels placement,
+      Instant now,
+      Duration steady) {
+    ServiceProblems troubles = new ServiceProblems(view, service, placement, now);
+    List<SlotKey> slots = view.slotsOf(service.id());
+    slots.sort(Comparator.naturalOrder());
+    slots.forEach(slot -> troubles.slot(slot, steady));
+    troubles.found.addAll(stopping(view, service));
+    troubles.nodes();
+    ports.forEach(port -> troubles.whole(TaskState.RUNNING, allocation(port), text(port)));
+    return troubles.found;
+  }
+
+  /** Tasks that were told to end and cannot; they remain when the service has converged. */
+  static List<Problem> stopping(View view, Service service) {
+    return view.tasksOf(service.id()).stream()
+        .filter(task -> task.status().isStopping() && !task.isDesiredAlive())
+        .map(
+            task ->
+                new Problem(
+                    task.id(),
+                    view.nameOf(task),
+                    task.state(),
+                    task.status().reason(),
+                    "it is stopping: " + task.status().err()))
+        .toList();
+  }
+
+  private void slot(SlotKey slot, Duration steady) {
+    List<Task> tasks = view.tasksIn(service.id(), slot);
+    if (service.spec().mode().isJob() && service.spec().effectiveJob().runsAtOnce()) {
+      tasks.removeIf(task -> task.specVersion() != service.specVersion()); // of earlier runs
+    }
+    tasks.sort(Comparator.comparingLong(Task::generation));
+    boolean proven = false;
+    Task failed = null;
+    for (Task task : tasks) {
+      boolean runs = task.isDesiredAlive() && Tally.runs(view, service, task);
+      proven |= runs && !task.meta().updatedAt().plus(steady).isAfter(now);
+      if (TaskEnds.isOwnFailure(task)) {
+        failed = task;
+      }
+    }
+    proven = proven && !Tally.provenAt(view, service, tasks, steady).isAfter(now);
+    if (failed != null && !proven) {
+      TaskStatus shown = TaskErrors.forExplanation(view, failed);
+      add(failed.withStatus(shown), WaitReasons.error(shown) + checkOutput(failed));
+    }
+    for (Task task : tasks) {
+      if (task.isDesiredAlive() && task != failed && !task.state().isTerminal()) {
+        if (!task.status().isServing()) {
+          add(task, waits.of(task) + checkOutput(task));
+        } else if (!Tally.runs(view, service, task)) {
+          add(task, superseded(task));
+        } else if (!proven) {
+          Duration life = Duration.between(task.meta().updatedAt(), now);
+          add(task, "it started only " + Sentences.span(life) + " ago");
+        }
+      }
+    }
+  }
+
+  private String checkOutput(Task task) {
+    String output = TaskErrors.checkOutput(view, task);
+    return output.isEmpty() ? "" : "; its health check says: " + output;
+  }
+
+  private String superseded(Task task) {
+    Node node = task.nodeId() == null ? null : view.node(task.nodeId());
+    if (node != null && node.status().state() != Node.NodeState.READY) {
+      boolean unknown = node.status().state() == Node.NodeState.UNKNOWN;
+      return "its node "
+          + node.hostname()
+          + (unknown ? " has not reported yet" : " is not connected");
+    }
+    return node != null && task.slot() instanceof SlotKey.OnNode && Blockers.isPaused(node)
+        ? "it keeps its old spec while node " + node.hostname() + " is paused; make the node active"
+        : "it will be replaced by a task with the current spec";
+  }
+
+  private void add(Task task, String text) {
+    found.add(
+        new Problem(task.id(), view.nameOf(task), task.state(), task.status().reason(), text));
+  }
+
+  private void whole(TaskState state, Reason reason, String text) {
+    found.add(new Problem(null, service.name(), state, reason, text));
+  }
+
+  /** A global service that no node wants has no task that could tell why. */
+  private void nodes() {
+    if (!(service.spec().mode() instanceof ServiceMode.Global) || Tally.wanted(view, service) > 0) {
+      return;
+    }
+    List<Node> fit =
+        view.nodes().stream().filter(service.spec().task().placement()::allows).toList();
+    String text =
+        fit.isEmpty()
+            ? Obstacles.unsatisfied(service.spec().task().placement())
+            : "no node can run it: "
+                + String.join(
+                    ", ",
+                    fit.stream()
+                        .map(node -> node.hostname() + " is " + Obstacles.standing(node))
+                        .toList());
+    whole(TaskState.NEW, new Reason.NoSuitableNode(List.of()), text);
+  }
+
+  private static Reason allocation(PortProblem port) {
+    return new Reason.Allocation("port " + port.address().getPort(), port.cause());
+  }
+
+  private static String text(PortProblem port) {
+    return port.address().getHostString()
+        + ":"
+        + port.address().getPort()
+        + (port.node().isEmpty() ? "" : " of node " + port.node())
+        + " does not answer: "
+        + port.cause();
+  }
+}

@@ -1,0 +1,163 @@
+package io.swarm4j.internal.records;
+
+import io.swarm4j.internal.api.StackRemoval;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Confinement;
+import io.swarm4j.store.State;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.Transaction;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Removes what a removed record has owned. Records, services and scopes go in the request that
+ * removes it; networks, secrets and configs wait until no service uses them, a removed one whose
+ * tasks still end included.
+ */
+public final class Owners implements Reconciler {
+  /** By scope, the networks, secrets and configs whose owner is gone. */
+  private final Map<String, Set<Id>> waiting = new LinkedHashMap<>();
+
+  /**
+   * Makes a record the owner of an object; of all its versions, if it is a secret or config.
+   *
+   * @throws ConflictException if another record owns it
+   */
+  static void adopt(Transaction tx, StoreObject object, StoredRecord owner, String named) {
+    RecordId present = object.meta().owner();
+    if (owner.id().equals(present)) {
+      return;
+    }
+    StoredRecord other = present == null ? null : Confinement.whole(tx).record(present);
+    if (other != null) {
+      throw new ConflictException(
+          ConflictException.Kind.IN_USE,
+          named
+              + " is owned by "
+              + (tx.record(other.id()) == null
+                  ? "a record of the operator"
+                  : other.kind() + " " + other.name())
+              + ", so "
+              + owner.kind()
+              + " "
+              + owner.name()
+              + " cannot own it; choose another name");
+    }
+    for (StoreObject each : versions(tx.in(object.scope()), object)) {
+      tx.put(each.withMeta(each.meta().ownedBy(owner.id())));
+    }
+  }
+
+  private static List<StoreObject> versions(State state, StoreObject object) {
+    if (!(object instanceof VersionedPayload payload) || payload.which().version() == 1) {
+      return List.of(object);
+    }
+    List<StoreObject> all =
+        new ArrayList<>(payload.which().secret() ? state.secrets() : state.configs());
+    all.removeIf(
+        each -> !((VersionedPayload) each).which().name().equalsIgnoreCase(payload.which().name()));
+    return all;
+  }
+
+  /** Removes a record, and all that it owns and that can go at once. */
+  static void remove(Transaction any, RecordId record) {
+    StoreTransaction tx = (StoreTransaction) Confinement.whole(any);
+    Deque<RecordId> gone = new ArrayDeque<>(List.of(record));
+    tx.delete(record);
+    while (!gone.isEmpty()) {
+      for (Id id : tx.ownedBy(gone.remove())) {
+        StoreObject object = tx.object(id);
+        if (object instanceof StoredRecord child) {
+          tx.delete(id);
+          gone.add(child.id());
+        } else if (object instanceof Service service && !service.isRemoved()) {
+          tx.put(service.withRemoved(tx.now()));
+        } else if (object instanceof Scope scope && !scope.isRemoved()) {
+          tx.put(scope.withRemoved(tx.now()));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void begin(Control control, Transaction tx) {
+    Set<String> scopes = new LinkedHashSet<>();
+    ((StoreTransaction) tx).owners().forEach(owner -> collect(tx, owner, scopes));
+    scopes.forEach(scope -> deleteUnused(tx, scope));
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    Set<String> scopes = new LinkedHashSet<>();
+    for (Change change : changes) {
+      StoreObject object = change.latest();
+      RecordId owner = object.meta().owner();
+      if (owner != null && change.after() != null) {
+        collect(tx, owner, scopes); // a follower may have adopted it while its owner was removed
+      }
+      if (object instanceof StoredRecord record && change.after() == null) {
+        collect(tx, record.id(), scopes);
+      } else if (object instanceof Service) {
+        scopes.add(object.scope());
+      }
+    }
+    scopes.forEach(scope -> deleteUnused(tx, scope));
+  }
+
+  /** Also finds what a follower did not know of when it removed the record. */
+  private void collect(Transaction tx, RecordId owner, Set<String> scopes) {
+    if (tx.record(owner) != null || ((StoreTransaction) tx).ownedBy(owner).isEmpty()) {
+      return;
+    }
+    remove(tx, owner);
+    for (Id id : ((StoreTransaction) tx).ownedBy(owner)) {
+      StoreObject object = tx.object(id);
+      if (object != null && !(object instanceof Service) && !(object instanceof Scope)) {
+        waiting.computeIfAbsent(object.scope(), scope -> new LinkedHashSet<>()).add(id);
+        scopes.add(object.scope());
+      }
+    }
+  }
+
+  private void deleteUnused(Transaction tx, String scope) {
+    Set<Id> ids = waiting.remove(scope);
+    if (ids == null) {
+      return;
+    }
+    State state = tx.in(scope);
+    Set<Id> used = StackRemoval.users(state, state.services()).keySet();
+    for (Id id : ids) {
+      StoreObject object = tx.object(id);
+      RecordId owner = object == null ? null : object.meta().owner();
+      if (owner == null || tx.record(owner) != null) {
+        continue; // it is gone, or a record has taken it over
+      }
+      if (used.contains(id)) {
+        waiting.computeIfAbsent(scope, key -> new LinkedHashSet<>()).add(id);
+      } else {
+        tx.delete(id);
+      }
+    }
+  }
+
+  @Override
+  public void end() {
+    waiting.clear();
+  }
+}

@@ -1,0 +1,157 @@
+package io.swarm4j.internal.records;
+
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.orchestrator.Control;
+import io.swarm4j.orchestrator.Reconciler;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Timer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deletes the receipts of transactions: when they are old, and when the swarm has too many. Then
+ * the scope that has most loses its oldest, so that a busy tenant does not cost others theirs.
+ */
+public final class Receipts implements Reconciler {
+  /** The kind of the receipts of users' request ids. */
+  static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
+
+  /** The kind of the receipts of single writes, which only the call in progress needs. */
+  static final String OF_WRITES = StoredRecord.RESERVED + "write";
+
+  private static final Map<String, Duration> KEPT =
+      Map.of(OF_REQUESTS, Duration.ofHours(24), OF_WRITES, Duration.ofMinutes(2));
+  private static final int MAX_COUNT = 100_000;
+  private static final Duration SWEEP = Duration.ofMinutes(1);
+
+  private record Queue(String scope, String kind) {}
+
+  private final int most;
+
+  /** When each receipt expires, the oldest first. */
+  private final Map<Queue, Map<RecordId, Instant>> queues = new LinkedHashMap<>();
+
+  private int count;
+  private @Nullable Control control;
+  private @Nullable Timer sweep;
+
+  public Receipts() {
+    this(MAX_COUNT);
+  }
+
+  Receipts(int most) {
+    this.most = most;
+  }
+
+  @Override
+  public void begin(Control leader, Transaction tx) {
+    control = leader;
+    List<String> scopes = new ArrayList<>(List.of(""));
+    tx.scopes().stream().map(Scope::name).sorted().forEach(scopes::add);
+    for (String scope : scopes) {
+      for (String kind : List.of(OF_REQUESTS, OF_WRITES)) {
+        tx.in(scope).records(kind).stream()
+            .sorted(Comparator.comparingLong(receipt -> receipt.meta().version()))
+            .forEach(this::note);
+      }
+    }
+    planSweep();
+  }
+
+  @Override
+  public void reconcile(List<Change> changes, Transaction tx) {
+    for (Change change : changes) {
+      if (change.latest() instanceof StoredRecord receipt && KEPT.containsKey(receipt.kind())) {
+        if (change.after() == null) {
+          forget(new Queue(receipt.scope(), receipt.kind()), receipt.id());
+        } else {
+          note(receipt);
+        }
+      }
+    }
+    if (count > most) {
+      Queue longest = longest();
+      // As many as this turn has added at most, so they fit beside them.
+      while (count > most && queues.containsKey(longest)) {
+        deleteOldest(longest, tx);
+      }
+    }
+    planSweep();
+  }
+
+  private Queue longest() {
+    return Collections.max(
+            queues.entrySet(), Comparator.comparingInt(queue -> queue.getValue().size()))
+        .getKey();
+  }
+
+  private void note(StoredRecord receipt) {
+    Instant expiry = receipt.meta().createdAt().plus(KEPT.get(receipt.kind()));
+    Queue queue = new Queue(receipt.scope(), receipt.kind());
+    if (queues.computeIfAbsent(queue, key -> new LinkedHashMap<>()).put(receipt.id(), expiry)
+        == null) {
+      count++;
+    }
+  }
+
+  private void forget(Queue queue, RecordId id) {
+    Map<RecordId, Instant> receipts = queues.get(queue);
+    if (receipts != null && receipts.remove(id) != null) {
+      count--;
+      if (receipts.isEmpty()) {
+        queues.remove(queue);
+      }
+    }
+  }
+
+  private Map.Entry<RecordId, Instant> oldest(Queue queue) {
+    return Objects.requireNonNull(queues.get(queue)).entrySet().iterator().next();
+  }
+
+  private void deleteOldest(Queue queue, Transaction tx) {
+    RecordId id = oldest(queue).getKey();
+    forget(queue, id);
+    tx.delete(id);
+  }
+
+  private void planSweep() {
+    if (sweep == null && count > 0) {
+      sweep = Objects.requireNonNull(control).after(SWEEP, this::expire);
+    }
+  }
+
+  private void expire(Transaction tx) {
+    for (Queue queue : List.copyOf(queues.keySet())) {
+      while (queues.containsKey(queue) && oldest(queue).getValue().isBefore(tx.now())) {
+        if (tx.isFull()) {
+          sweep = Objects.requireNonNull(control).after(Duration.ZERO, this::expire);
+          return;
+        }
+        deleteOldest(queue, tx);
+      }
+    }
+    sweep = null;
+  }
+
+  @Override
+  public void end() {
+    if (sweep != null) {
+      sweep.cancel();
+    }
+    sweep = null;
+    control = null;
+    queues.clear();
+    count = 0;
+  }
+}

@@ -1,0 +1,255 @@
+package io.swarm4j.internal.records;
+
+import io.swarm4j.SwarmTransaction;
+import io.swarm4j.assembly.internal.Premise;
+import io.swarm4j.assembly.internal.RequestContext;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.Waiting;
+import io.swarm4j.internal.admission.ImagePins;
+import io.swarm4j.internal.api.UpdateCall;
+import io.swarm4j.model.ConflictException;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.RecordId;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.model.UnavailableException;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.Chance;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One call of {@code transact}. It runs the user's function on a snapshot, and again whenever the
+ * commit finds that what it read has changed. The commit stores a receipt under the request id, so
+ * it can be sent again when its answer is lost. Its steps follow each other, on any thread.
+ */
+public final class TransactCall {
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  private final Host user;
+  private final Host host;
+  private final String kind;
+  private final String requestId;
+  private final RecordId receipt;
+  private final @Nullable String content;
+  private final Consumer<? super TransactionApi> work;
+  private final Chance chance;
+  private final RequestContext context;
+  private final CompletableFuture<Long> result = new CompletableFuture<>();
+  private volatile @Nullable Throwable thrown;
+  private int conflicts;
+
+  /**
+   * How a commit has ended.
+   *
+   * @param revision of the receipt; 0 if the function has to run again
+   */
+  private record Outcome(long revision, List<Premise> premises) implements Premise.Stated {
+    @Override
+    public Outcome committedAt(long committed) {
+      return new Outcome(committed, premises);
+    }
+  }
+
+  private TransactCall(
+      Host user,
+      @Nullable String requestId,
+      @Nullable String content,
+      Consumer<? super TransactionApi> work) {
+    this.user = user;
+    this.host = Draft.hostFor(user);
+    this.chance = host.options().time().newChance();
+    this.kind = requestId == null ? Receipts.OF_WRITES : Receipts.OF_REQUESTS;
+    this.requestId = requestId == null ? Long.toHexString(chance.nextLong()) : requestId;
+    this.receipt = RecordId.of(user.scope(), kind, this.requestId);
+    this.content = content;
+    this.work = work;
+    this.context = host.context();
+  }
+
+  /**
+   * A user's request.
+   *
+   * @param content null if the function's calls tell what the request is
+   */
+  public static TransactCall of(
+      Host user, String requestId, @Nullable String content, Consumer<SwarmTransaction> work) {
+    String id = RecordsApi.checked("transaction", "requestId", requestId);
+    return new TransactCall(user, id, content, work);
+  }
+
+  /** A request whose id only this call knows. */
+  public static TransactCall anonymous(Host user, Consumer<TransactionApi> work) {
+    return new TransactCall(user, null, "", work);
+  }
+
+  /** Begins on this thread; completes with the revision of the commit. */
+  public CompletionStage<Long> start() {
+    return host.forUsers(
+        UpdateCall.send(
+            () -> {
+              host.watches().untilClosed(result);
+              guarded(() -> attempt(false));
+              return result;
+            }));
+  }
+
+  /** Begins and waits; throws what the function has thrown as it is. */
+  public long join() {
+    UpdateCall.refuseBlocking();
+    try {
+      return host.join(start());
+    } catch (SwarmException failure) {
+      if (thrown instanceof RuntimeException own) {
+        throw own;
+      } else if (thrown instanceof Error own) {
+        throw own;
+      }
+      throw failure;
+    }
+  }
+
+  /**
+   * Runs the function.
+   *
+   * @param current whether the known state has all that was confirmed before this call began
+   */
+  private void attempt(boolean current) {
+    Draft draft = new Draft(host, context, chance.nextLong());
+    StoredRecord earlier = draft.snapshot().record(receipt);
+    if (content != null) {
+      Payload stated = draft.content().seal("content " + content);
+      if (earlier != null) {
+        result.complete(repeated(earlier, stated));
+        return;
+      }
+    }
+    UpdateCall call = new UpdateCall();
+    Throwable failure = run(call, draft);
+    Payload fingerprint = draft.content().seal("end");
+    if (earlier != null) {
+      call.end(false);
+      result.complete(repeated(earlier, fingerprint));
+    } else if (failure == null) {
+      commit(call, draft, fingerprint);
+    } else {
+      call.end(false);
+      failed(draft, failure, current);
+    }
+  }
+
+  private @Nullable Throwable run(UpdateCall call, Draft draft) {
+    try {
+      call.run(() -> work.accept(new TransactionApi(user, draft, user.scope(), false)));
+      return null;
+    } catch (Throwable failure) {
+      return failure;
+    } finally {
+      draft.end();
+    }
+  }
+
+  /** A failure of the function counts only if its snapshot was not out of date. */
+  private void failed(Draft draft, Throwable failure, boolean current) {
+    if (current) {
+      fail(failure);
+      return;
+    }
+    host.admit(context, tx -> tx.size() == 0 && tx.revision() - 1 == draft.snapshot().revision())
+        .whenComplete(
+            (unchanged, unavailable) -> {
+              if (unavailable != null) {
+                result.completeExceptionally(Waiting.cause(unavailable));
+              } else {
+                offLoop(unchanged ? () -> fail(failure) : () -> attempt(true));
+              }
+            });
+  }
+
+  private void fail(Throwable failure) {
+    thrown = failure;
+    result.completeExceptionally(failure);
+  }
+
+  private void commit(UpdateCall call, Draft draft, Payload fingerprint) {
+    draft
+        .<Outcome>submit(pins -> tx -> write(tx, draft, pins, fingerprint))
+        .whenComplete(
+            (outcome, failure) -> {
+              Throwable cause = failure == null ? null : Waiting.cause(failure);
+              if (cause instanceof UnavailableException
+                  && !context.isExpired()
+                  && !result.isDone()) {
+                host.watches()
+                    .loop()
+                    .schedule(PAUSE, () -> offLoop(() -> commit(call, draft, fingerprint)));
+                return;
+              }
+              call.end(cause == null && outcome.revision() != 0);
+              if (cause != null) {
+                result.completeExceptionally(cause);
+              } else if (outcome.revision() != 0) {
+                result.complete(outcome.revision());
+              } else if (!context.mayRetry(++conflicts)) {
+                result.completeExceptionally(contended());
+              } else {
+                offLoop(() -> attempt(false));
+              }
+            });
+  }
+
+  private Outcome write(Transaction tx, Draft draft, ImagePins pins, Payload fingerprint) {
+    StoredRecord earlier = tx.record(receipt);
+    if (earlier != null) {
+      return new Outcome(repeated(earlier, fingerprint), List.of());
+    }
+    List<Premise> premises = draft.applyTo(tx, pins);
+    if (premises == null) {
+      return new Outcome(0, List.of());
+    }
+    tx.put(StoredRecord.of(user.scope(), kind, requestId, fingerprint));
+    return new Outcome(tx.revision(), premises);
+  }
+
+  private long repeated(StoredRecord earlier, Payload fingerprint) {
+    if (!earlier.value().equals(fingerprint)) {
+      throw new ConflictException(
+          ConflictException.Kind.EXISTS,
+          "request id "
+              + requestId
+              + " was used at "
+              + earlier.meta().createdAt()
+              + " for a transaction with other content; nothing was changed now. Give each request"
+              + " an id of its own");
+    }
+    return earlier.meta().version();
+  }
+
+  private UnavailableException contended() {
+    return new UnavailableException(
+        "what transaction "
+            + requestId
+            + " reads was changed before each of its commits for "
+            + RequestContext.TIMEOUT.toSeconds()
+            + " s; nothing was changed. Read less, or try again");
+  }
+
+  private void offLoop(Runnable next) {
+    host.watches().callbacks().execute(() -> guarded(next));
+  }
+
+  private void guarded(Runnable next) {
+    try {
+      if (!result.isDone()) {
+        next.run();
+      }
+    } catch (RuntimeException failure) {
+      result.completeExceptionally(failure);
+    }
+  }
+}

@@ -1,0 +1,335 @@
+package io.swarm4j.internal.records;
+
+import io.swarm4j.Records;
+import io.swarm4j.SwarmTransaction;
+import io.swarm4j.assembly.internal.Premise;
+import io.swarm4j.internal.Host;
+import io.swarm4j.internal.admission.RecordLimits;
+import io.swarm4j.internal.api.AppliedSpec;
+import io.swarm4j.internal.api.ConfigsApi;
+import io.swarm4j.internal.api.JobsApi;
+import io.swarm4j.internal.api.NetworksApi;
+import io.swarm4j.internal.api.ScopesApi;
+import io.swarm4j.internal.api.SecretsApi;
+import io.swarm4j.internal.api.ServicesApi;
+import io.swarm4j.model.Check;
+import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.NetworkSpec;
+import io.swarm4j.model.NotFoundException;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.SecretSpec;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.State;
+import io.swarm4j.store.Transaction;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Implements {@link SwarmTransaction} by filling a {@link Draft}. Its steps call what the other
+ * entrances call, and no code of the user's.
+ *
+ * @param host of the user
+ * @param scope of the services, networks, secrets and configs that it names
+ */
+public record TransactionApi(Host host, Draft draft, String scope, boolean ofController)
+    implements SwarmTransaction {
+
+  @Override
+  public <T> Optional<T> get(Records<T> records, String name) {
+    RecordsApi<T> own = RecordsApi.of(host, records);
+    return Optional.ofNullable(read(own, name)).map(own::decode);
+  }
+
+  @Nullable StoredRecord read(RecordsApi<?> records, String name) {
+    Premise.Key key = records.key(name);
+    return (StoredRecord) key.find(readable(records, key));
+  }
+
+  @Override
+  public <T> SortedMap<String, T> list(Records<T> records) {
+    RecordsApi<T> own = RecordsApi.of(host, records);
+    State state =
+        readable(own, new Premise.Key(Premise.Type.LIST, own.host().scope(), own.kind(), ""));
+    SortedMap<String, T> all = new TreeMap<>();
+    own.stored(state).forEach(record -> all.put(record.name(), own.decode(record)));
+    return Collections.unmodifiableSortedMap(all);
+  }
+
+  private State readable(RecordsApi<?> records, Premise.Key key) {
+    State state = draft.read(key);
+    requireLive(state, key.scope(), records.host().scopeId());
+    return state;
+  }
+
+  @Override
+  public <T> Written put(Records<T> records, String name, T value) {
+    return put(RecordsApi.of(host, records), name, value, false);
+  }
+
+  /**
+   * Writes a record; with {@code always} also one that has this value, to give it a new version.
+   */
+  <T> Written put(RecordsApi<T> records, String name, T value, boolean always) {
+    Premise.Key key = records.key(name);
+    StoredRecord record = records.encode(name, value);
+    draft.content().add(record.value().bytes());
+    draft.write(
+        key,
+        record.value().size(),
+        (tx, ids, pins) -> {
+          requireLive(tx, key.scope(), records.host().scopeId());
+          StoredRecord present = tx.record(record.id());
+          if (always || present == null || !present.value().equals(record.value())) {
+            RecordLimits.check(tx, record);
+            tx.put(record);
+          }
+        });
+    return written(key);
+  }
+
+  @Override
+  public void remove(Records<?> records, String name) {
+    RecordsApi<?> own = RecordsApi.of(host, records);
+    Premise.Key key = own.key(name);
+    draft.content().add("remove");
+    draft.write(
+        key,
+        0,
+        (tx, ids, pins) -> {
+          requireLive(tx, key.scope(), own.host().scopeId());
+          if (key.find(tx) instanceof StoredRecord present) {
+            Owners.remove(tx, present.id());
+          }
+        });
+  }
+
+  @Override
+  public Optional<Service> service(String name) {
+    Premise.Key key = key(Premise.Type.SERVICE, name);
+    return Optional.ofNullable((Service) key.find(draft.read(key)));
+  }
+
+  @Override
+  public Written apply(ServiceSpec spec) {
+    Premise.Key key = key(Premise.Type.SERVICE, spec.name());
+    // A controller applies the same spec again and again, which must not follow a tag that moves.
+    if (!ofController
+        || !(key.find(draft.snapshot()) instanceof Service present
+            && AppliedSpec.knowsImage(present, spec))) {
+      draft.resolve(spec);
+    }
+    return write(
+        key,
+        ServiceSpec.class,
+        spec,
+        (tx, ids, pins) -> services().applied(tx, spec, pins, ids::service, !ofController));
+  }
+
+  @Override
+  public void autoscale(String service, int replicas) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "autoscale " + replicas,
+        (tx, ids, pins) -> services().autoscale(tx, named(tx, service), replicas));
+  }
+
+  private ServicesApi services() {
+    return new ServicesApi(host, host.registry(), false);
+  }
+
+  @Override
+  public Written apply(NetworkSpec spec) {
+    return write(
+        key(Premise.Type.NETWORK, spec.name()),
+        NetworkSpec.class,
+        spec,
+        (tx, ids, pins) -> {
+          NetworkId id = ids.network();
+          // Only the commit knows what admission makes of the spec.
+          if (!draft.isPreview(tx) || tx.networkNamed(spec.name()) == null) {
+            new NetworksApi(host).apply(tx, spec, id);
+          }
+        });
+  }
+
+  @Override
+  public Written apply(SecretSpec spec) {
+    return write(
+        key(Premise.Type.SECRET, spec.name()),
+        SecretSpec.class,
+        spec,
+        (tx, ids, pins) -> new SecretsApi(host).apply(tx, spec, ids));
+  }
+
+  @Override
+  public Written apply(ConfigSpec spec) {
+    return write(
+        key(Premise.Type.CONFIG, spec.name()),
+        ConfigSpec.class,
+        spec,
+        (tx, ids, pins) -> new ConfigsApi(host).apply(tx, spec, ids));
+  }
+
+  @Override
+  public void removeService(String name) {
+    write(
+        key(Premise.Type.SERVICE, name),
+        String.class,
+        "remove",
+        (tx, ids, pins) -> {
+          Service present = tx.serviceNamed(name);
+          if (present != null) {
+            tx.put(present.withRemoved(tx.now()));
+          }
+        });
+  }
+
+  @Override
+  public void promote(String service) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "promote",
+        (tx, ids, pins) -> ServiceWrites.promote(tx, named(tx, service)));
+  }
+
+  @Override
+  public void abort(String service) {
+    write(
+        key(Premise.Type.SERVICE, service),
+        String.class,
+        "abort",
+        (tx, ids, pins) -> ServiceWrites.abort(tx, named(tx, service)));
+  }
+
+  @Override
+  public int run(String job, Map<String, String> parameters) {
+    Map<String, String> given = new TreeMap<>(parameters);
+    given.forEach(
+        (name, value) -> {
+          draft.content().add(name);
+          draft.content().add(value);
+        });
+    write(
+        key(Premise.Type.SERVICE, job),
+        String.class,
+        "run",
+        JobsApi.size(given),
+        (tx, ids, pins) -> JobsApi.start(tx, JobsApi.find(tx, named(tx, job).name()), given));
+    Service started = service(job).orElseThrow();
+    return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
+  }
+
+  /** By its name alone, because that is what the premise of a step covers. */
+  private static Service named(State state, String name) {
+    Service service = state.serviceNamed(name);
+    if (service == null) {
+      throw NotFoundException.of("service", name);
+    }
+    return service;
+  }
+
+  @Override
+  public Written applyScope(String name, ScopeQuota quota) {
+    host.requireOperator("other scopes");
+    Premise.Key key =
+        new Premise.Key(Premise.Type.SCOPE, "", "", Objects.requireNonNull(name, "name"));
+    draft.content().add(ScopeQuota.class, Objects.requireNonNull(quota, "quota"));
+    draft.write(key, 0, (tx, ids, pins) -> ScopesApi.apply(tx, name, quota, ids.scope()));
+    return written(key);
+  }
+
+  @Override
+  public SwarmTransaction in(String other) {
+    if (!other.equals(host.scope())) {
+      host.requireOperator("other scopes");
+    }
+    return new TransactionApi(host, draft, other, ofController);
+  }
+
+  @Override
+  public Instant now() {
+    return draft.now();
+  }
+
+  @Override
+  public void callAgainAfter(Duration delay) {
+    if (!ofController) {
+      throw new IllegalStateException("only a controller can be called again; see Swarm.control");
+    }
+    Check.of("transaction").present(delay, "delay").duration(delay, "delay").orThrow();
+    draft.callAgainAfter(delay);
+  }
+
+  private Premise.Key key(Premise.Type type, String name) {
+    return new Premise.Key(type, scope, "", Objects.requireNonNull(name, "name"));
+  }
+
+  /** Notes a step that gets the transaction of its scope. */
+  private <S> Written write(Premise.Key key, Class<S> type, S content, Draft.Step step) {
+    return write(key, type, content, 0, step);
+  }
+
+  /** The same for one that carries further bytes. */
+  private <S> Written write(Premise.Key key, Class<S> type, S content, int more, Draft.Step step) {
+    draft.write(
+        key,
+        draft.content().add(type, content) + more,
+        (tx, ids, pins) -> {
+          requireLive(tx, scope, null);
+          step.run(tx.in(scope), ids, pins);
+        });
+    return written(key);
+  }
+
+  private Written written(Premise.Key key) {
+    return (records, name) -> {
+      RecordsApi<?> kind = RecordsApi.of(host, records);
+      Premise.Key owner = kind.key(name);
+      draft.content().add("owned by " + owner);
+      draft.amend(key, (tx, ids, pins) -> adopt(tx, key, owner));
+    };
+  }
+
+  private static void adopt(Transaction tx, Premise.Key key, Premise.Key owner) {
+    if (!(owner.find(tx) instanceof StoredRecord record)) {
+      throw new NotFoundException(
+          owner.kind() + " " + owner.name() + " does not exist; put it before what it owns");
+    }
+    StoreObject object = key.find(tx);
+    if (object != null) { // unless a later write has removed it
+      String type = key.kind().isEmpty() ? key.type().name().toLowerCase(Locale.ROOT) : key.kind();
+      Owners.adopt(tx, object, record, type + " " + key.name());
+    }
+  }
+
+  /**
+   * Refuses a scope that is gone or going.
+   *
+   * @param id null if any scope of that name will do
+   */
+  private static void requireLive(State state, String name, @Nullable ScopeId id) {
+    if (!name.isEmpty()) {
+      Scope scope = state.scopeNamed(name);
+      if (scope == null || scope.isRemoved() || (id != null && !id.equals(scope.id()))) {
+        throw NotFoundException.of("scope", name);
+      }
+    }
+  }
+}

@@ -1,0 +1,5 @@
+/** Records, transactions and controllers. */
+@NullMarked
+package io.swarm4j.internal.records;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,77 @@
+package io.swarm4j.internal.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.swarm4j.dispatcher.EndpointGate;
+import io.swarm4j.dispatcher.Manager;
+import io.swarm4j.internal.api.ScopesApi;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.ScopeId;
+import io.swarm4j.model.ScopeQuota;
+import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.MemoryLog;
+import io.swarm4j.store.Transaction;
+import io.swarm4j.time.VirtualTime;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class ReceiptsTest {
+  private final VirtualTime time = new VirtualTime(1);
+  private final Manager leader =
+      new Manager(
+          time.newLoop("leader"),
+          time.newChance(),
+          MemoryLog.single(),
+          EndpointGate.OPEN,
+          List.of(new Receipts(5)));
+
+  @BeforeEach
+  void start() {
+    leader.open();
+    time.settle();
+  }
+
+  private void write(Consumer<Transaction> work) {
+    leader.control().offer(work);
+    time.settle();
+  }
+
+  private void receipt(String scope, String kind, String id) {
+    write(tx -> tx.put(StoredRecord.of(scope, kind, id, Payload.of("hash"))));
+  }
+
+  private List<String> kept(String scope, String kind) {
+    return leader.store().view().in(scope).records(kind).stream().map(StoredRecord::name).toList();
+  }
+
+  @Test
+  void aRequestIdIsKeptForADayAndThatOfASingleWriteForMinutes() {
+    receipt("", Receipts.OF_REQUESTS, "old");
+    receipt("", Receipts.OF_WRITES, "write");
+    time.advance(Duration.ofMinutes(5));
+    receipt("", Receipts.OF_REQUESTS, "new");
+    assertThat(kept("", Receipts.OF_WRITES)).isEmpty();
+
+    time.advance(Duration.ofHours(24).minusMinutes(5));
+    assertThat(kept("", Receipts.OF_REQUESTS)).hasSize(2);
+    time.advance(Duration.ofMinutes(2));
+    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactly("new");
+  }
+
+  @Test
+  void aBusyScopeLosesItsOwnOldestIdsAndNoneOfAnother() {
+    write(tx -> ScopesApi.apply(tx, "busy", ScopeQuota.NONE, new ScopeId(1, 1)));
+    receipt("", Receipts.OF_REQUESTS, "quiet");
+
+    for (int i = 0; i < 10; i++) {
+      receipt("busy", Receipts.OF_REQUESTS, "r" + i);
+    }
+
+    assertThat(kept("", Receipts.OF_REQUESTS)).containsExactly("quiet");
+    assertThat(kept("busy", Receipts.OF_REQUESTS))
+        .containsExactlyInAnyOrder("r6", "r7", "r8", "r9");
+  }
+}

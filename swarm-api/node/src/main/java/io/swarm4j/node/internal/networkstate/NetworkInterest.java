@@ -1,0 +1,187 @@
+package io.swarm4j.node.internal.networkstate;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Subnet;
+import io.swarm4j.model.Task;
+import io.swarm4j.network.NetworkLookup;
+import io.swarm4j.network.dataplane.AddressPlan;
+import io.swarm4j.network.ipam.Holdings;
+import io.swarm4j.store.State;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The part of the state that one worker's data plane needs: the addresses of nodes, the services
+ * with published ports, routers, and the members of its own tasks' networks. A worker with a router
+ * gets the services of all scopes.
+ *
+ * <p>Each object has topics, and can only concern the workers that subscribe to one of them. A
+ * topic is a network, {@link #EVERYONE} or {@link #ROUTERS}.
+ *
+ * @param topics those that the worker subscribes to
+ * @param hostSubnets those of its host; it gets the networks that overlap them, and reports them
+ * @param encrypted whether it is on an encrypted overlay, and so gets the keys
+ */
+record NetworkInterest(Set<NetworkId> topics, List<Subnet> hostSubnets, boolean encrypted) {
+  private static final NetworkId EVERYONE = new NetworkId(0, 1);
+  private static final NetworkId ROUTERS = new NetworkId(0, 2);
+
+  /** Of a worker without a data plane of its own. */
+  static final NetworkInterest NONE = new NetworkInterest(Set.of(), List.of(), false);
+
+  /** What all workers with a data plane get. */
+  static NetworkInterest common(State state) {
+    Network ingress = NetworkLookup.ingress(state);
+    return new NetworkInterest(
+        ingress == null ? Set.of(EVERYONE) : Set.of(EVERYONE, ingress.id()), List.of(), false);
+  }
+
+  static NetworkInterest of(NodeId worker, State state) {
+    Node node = state.node(worker);
+    if (node == null || !hasDataPlane(node, state)) {
+      return NONE;
+    }
+    Set<NetworkId> topics = new HashSet<>(common(state).topics);
+    for (Task task : state.tasksOn(worker)) {
+      if (hasAddress(task)) {
+        task.attachments().forEach(attachment -> topics.add(attachment.network()));
+        Service service = state.service(task.serviceId());
+        if (service != null && NetworkLookup.isRouter(service)) {
+          topics.add(ROUTERS);
+        }
+      }
+    }
+    boolean encrypted =
+        topics.stream()
+            .map(state::network)
+            .anyMatch(network -> network != null && network.spec().encrypted());
+    return new NetworkInterest(topics, node.description().hostSubnets(), encrypted);
+  }
+
+  /** In user space, the leader's process carries the traffic of a swarm that has one machine. */
+  private static boolean hasDataPlane(Node node, State state) {
+    return node.description().relay() != null || AddressPlan.overlays(state).isEmpty();
+  }
+
+  /** Whether data planes need a task; it then has the topics of its service. */
+  static boolean hasAddress(Task task) {
+    return task.nodeId() != null && !task.attachments().isEmpty() && Holdings.isHolder(task);
+  }
+
+  /** The topics of any object but a task; none if no data plane needs it. */
+  static Set<NetworkId> topicsOf(StoreObject object, State state) {
+    if (object instanceof Service service) {
+      return topicsOfService(service, state.in(service.scope()));
+    } else if (object instanceof Network network) {
+      return Set.of(EVERYONE, network.id());
+    } else if (object instanceof Node node && hasRegistered(node)) {
+      return Stream.concat(
+              Stream.of(EVERYONE), node.attachments().stream().map(Attachment::network))
+          .collect(Collectors.toUnmodifiableSet());
+    }
+    return object instanceof Cluster ? Set.of(EVERYONE) : Set.of();
+  }
+
+  static boolean hasRegistered(Node node) {
+    return node.status().state() != Node.NodeState.UNKNOWN
+        || !node.description().equals(NodeDescription.UNKNOWN.withHostname(node.hostname()));
+  }
+
+  private static Set<NetworkId> topicsOfService(Service service, State scope) {
+    if (NetworkLookup.isRouter(service)) {
+      // Other topics than a published service, so that becoming a router updates its tasks.
+      return Set.of(EVERYONE, ROUTERS);
+    } else if (!service.endpoint().ports().isEmpty()) {
+      return Set.of(EVERYONE);
+    }
+    Set<NetworkId> topics = new HashSet<>();
+    if (!service.scope().isEmpty()) {
+      topics.add(ROUTERS);
+      Network unnamed = scope.networkNamed(NetworkLookup.DEFAULT_OF_SCOPE);
+      if (unnamed != null) {
+        topics.add(unnamed.id());
+      }
+    }
+    Stream.concat(Stream.of(service.spec()), service.history().stream().map(SpecRevision::spec))
+        .flatMap(spec -> spec.task().networks().stream())
+        .flatMap(wish -> Stream.ofNullable(NetworkLookup.find(scope, wish.network())))
+        .forEach(network -> topics.add(network.id()));
+    return Set.copyOf(topics);
+  }
+
+  /** Whether the worker gets an object with these topics. */
+  boolean includes(StoreObject object, Set<NetworkId> itsTopics) {
+    if (object instanceof Network network) {
+      return topics.contains(network.id())
+          || Stream.concat(network.pools().stream(), network.spec().pools().stream())
+              .anyMatch(pool -> hostSubnets.stream().anyMatch(pool.subnet()::overlaps));
+    }
+    return !Collections.disjoint(topics, itsTopics);
+  }
+
+  /**
+   * The parts of an object that the worker does not get, by index: a node's addresses on other
+   * networks, or the cluster's keys.
+   */
+  BitSet hidden(StoreObject object) {
+    BitSet hidden = new BitSet();
+    if (object instanceof Node node) {
+      for (int i = 0; i < node.attachments().size(); i++) {
+        hidden.set(i, !topics.contains(node.attachments().get(i).network()));
+      }
+    } else if (object instanceof Cluster cluster && !encrypted) {
+      hidden.set(0, cluster.overlayKeys().size());
+    }
+    return hidden;
+  }
+
+  /** An object without its {@link #hidden} parts. */
+  StoreObject restrict(StoreObject object) {
+    if (object instanceof Node node) {
+      return node.with().attachments(without(node.attachments(), hidden(node))).build();
+    }
+    return object instanceof Cluster cluster
+        ? cluster.withOverlayKeys(without(cluster.overlayKeys(), hidden(cluster)))
+        : object;
+  }
+
+  private static <T> List<T> without(List<T> parts, BitSet hidden) {
+    return IntStream.range(0, parts.size())
+        .filter(i -> !hidden.get(i))
+        .mapToObj(parts::get)
+        .toList();
+  }
+
+  /** All that the worker gets of a state. */
+  List<StoreObject> select(State state) {
+    List<StoreObject> selected = new ArrayList<>(List.of(state.cluster()));
+    selected.addAll(state.nodes());
+    selected.addAll(state.networks());
+    selected.addAll(state.services());
+    selected.removeIf(object -> !includes(object, topicsOf(object, state)));
+    for (StoreObject object : List.copyOf(selected)) {
+      if (object instanceof Service service) {
+        state.tasksOf(service.id()).stream()
+            .filter(NetworkInterest::hasAddress)
+            .forEach(selected::add);
+      }
+    }
+    return selected.stream().map(NetworkStateProjection::of).map(this::restrict).toList();
+  }
+}

@@ -1,0 +1,170 @@
+package io.swarm4j.node.internal.networkstate;
+
+import io.swarm4j.model.Id;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.node.internal.networkstate.NetworkStateTable.Row;
+import io.swarm4j.node.internal.networkstate.NetworkStateTable.Update;
+import io.swarm4j.node.internal.networkstate.ObjectBatch.Step;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
+import io.swarm4j.node.internal.rpc.StateChecksums;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the messages that bring a worker up to date with the table.
+ *
+ * @param interest what the worker shall have
+ * @param resumable whether it reads a {@link NetworkDelta} of this version; else it gets all
+ *     objects whenever its data plane has to plan anew
+ */
+record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolean resumable) {
+  /** Objects in one message, which is about what a slow worker keeps in the leader's buffers. */
+  static final int PART = 1000;
+
+  /**
+   * For a new session: the buckets that differ, first as all workers have them, then what this one
+   * has beyond that.
+   *
+   * @param known what the worker has of an earlier session; null if nothing
+   */
+  List<FromManager> begin(@Nullable StateChecksums known) {
+    if (!resumable) {
+      return whole();
+    }
+    List<Step> own = steps(table.common(), candidates(table.common(), List.of()));
+    StateChecksums wanted = new StateChecksums();
+    for (int bucket = 0; bucket < StateChecksums.BUCKETS; bucket++) {
+      table.commonBucket(bucket).hashes().forEach(wanted::toggle);
+    }
+    own.forEach(step -> step.toggleIn(wanted));
+    BitSet stale = wanted.differences(known);
+    own.removeIf(step -> !stale.get(StateChecksums.bucket(step.latest().id())));
+    List<ObjectBatch> batches = new ArrayList<>();
+    stale.stream()
+        .mapToObj(table::commonBucket)
+        .filter(each -> each.size() > 0)
+        .forEach(batches::add);
+    parts(own).forEach(part -> batches.add(ObjectBatch.of(part)));
+    return deltas(true, stale.stream().boxed().toList(), batches);
+  }
+
+  /** For a worker that was up to date before some updates; none if they do not concern it. */
+  List<FromManager> follow(List<Update> updates) {
+    return messages(steps(interest, updates), updates.stream().anyMatch(Update::movesService));
+  }
+
+  /** The same for one that had another interest. */
+  List<FromManager> changeFrom(NetworkInterest former, List<Update> updates) {
+    return messages(steps(former, candidates(former, updates)), true);
+  }
+
+  /** The updates, and the unchanged rows that the two interests may see differently. */
+  private Collection<Update> candidates(NetworkInterest former, List<Update> updates) {
+    Set<NetworkId> differing = new HashSet<>(interest.topics());
+    differing.addAll(former.topics());
+    differing.removeIf(
+        topic -> interest.topics().contains(topic) && former.topics().contains(topic));
+    List<Row> rows = table.rows(differing);
+    rows.add(table.row(table.view().cluster()));
+    if (!interest.hostSubnets().equals(former.hostSubnets())) {
+      table.view().networks().forEach(network -> rows.add(table.row(network)));
+    }
+    Map<Id, Update> all = new LinkedHashMap<>();
+    updates.forEach(update -> all.put(update.latest().id(), update));
+    rows.forEach(row -> all.putIfAbsent(row.object.id(), new Update(row, row)));
+    return all.values();
+  }
+
+  private List<Step> steps(NetworkInterest former, Collection<Update> updates) {
+    return updates.stream()
+        .map(update -> update.seenBy(former, interest))
+        .filter(Step::changes)
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private List<FromManager> messages(List<Step> steps, boolean otherServices) {
+    boolean restart = otherServices || steps.size() > PART;
+    if (steps.isEmpty()) {
+      return List.of();
+    } else if (resumable) {
+      return deltas(restart, List.of(), parts(steps).stream().map(ObjectBatch::of).toList());
+    } else if (restart) {
+      return whole();
+    }
+    List<StoreObject> puts =
+        steps.stream()
+            .filter(step -> step.to() != null)
+            .map(Step::latest)
+            .sorted(NetworkStateReceiver.TASKS_LAST)
+            .toList();
+    List<Id> deletes =
+        steps.stream()
+            .filter(step -> step.to() == null)
+            .<Id>map(step -> step.latest().id())
+            .toList();
+    return List.of(new Reachable(table.view().revision(), false, false, puts, deletes));
+  }
+
+  private List<FromManager> whole() {
+    List<List<StoreObject>> parts =
+        parts(
+            table.rows(interest.topics()).stream()
+                .map(row -> row.seenBy(interest))
+                .filter(Objects::nonNull)
+                .map(NetworkStateTable.Encoded::object)
+                .sorted(NetworkStateReceiver.TASKS_LAST)
+                .toList());
+    return IntStream.range(0, parts.size())
+        .<FromManager>mapToObj(
+            i ->
+                new Reachable(
+                    table.view().revision(), true, i + 1 < parts.size(), parts.get(i), List.of()))
+        .toList();
+  }
+
+  /** At least one. Each leaves the checksums right, so a session may break between any two. */
+  private List<FromManager> deltas(
+      boolean restart, List<Integer> cleared, List<ObjectBatch> batches) {
+    List<FromManager> deltas = new ArrayList<>();
+    Iterator<ObjectBatch> rest = batches.iterator();
+    do {
+      List<Payload> puts = new ArrayList<>();
+      List<Id> deletes = new ArrayList<>();
+      List<Long> hashes = new ArrayList<>();
+      int size = 0;
+      while (size < PART && rest.hasNext()) {
+        ObjectBatch batch = rest.next();
+        size += batch.size();
+        puts.add(batch.puts());
+        deletes.addAll(batch.deletes());
+        hashes.addAll(batch.hashes());
+      }
+      List<Integer> first = deltas.isEmpty() ? cleared : List.of();
+      deltas.add(
+          new NetworkDelta(
+              table.view().revision(), restart, rest.hasNext(), first, puts, deletes, hashes));
+    } while (rest.hasNext());
+    return deltas;
+  }
+
+  private static <T> List<List<T>> parts(List<T> all) {
+    return IntStream.iterate(0, from -> from < all.size(), from -> from + PART)
+        .mapToObj(from -> all.subList(from, Math.min(all.size(), from + PART)))
+        .toList();
+  }
+}

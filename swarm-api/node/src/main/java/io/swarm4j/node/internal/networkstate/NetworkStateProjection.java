@@ -1,0 +1,216 @@
+package io.swarm4j.node.internal.networkstate;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.ClusterSpec;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Endpoint;
+import io.swarm4j.model.Hold;
+import io.swarm4j.model.Meta;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.ManagerStatus;
+import io.swarm4j.model.Node.NodeRole;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.NodeSpec;
+import io.swarm4j.model.NodeStatus;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.Service.SpecRevision;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.ServiceSpecBuilder;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskHealth;
+import io.swarm4j.model.TaskSpecBuilder;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.TaskStatus;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.UpdatePolicy;
+import io.swarm4j.network.NetworkLookup;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Projects stored objects onto the fields that data planes need: no commands or variables, no
+ * labels of users but those in host names, and nothing that changes while the traffic stays as it
+ * is.
+ */
+final class NetworkStateProjection {
+  /** The labels that data planes read. */
+  private static final List<String> LABELS =
+      List.of("swarm4j.lb.", "swarm4j.dns.", NetworkLookup.ROUTER_LABEL);
+
+  private static final ManagerStatus LEADER = new ManagerStatus(true, true, "");
+
+  private static final ContainerSpec NO_PROGRAM = ContainerSpec.of("none");
+
+  /** Data planes do not tell the steps before a task's start apart. */
+  private static final TaskStatus PREPARING = TaskStatus.of(TaskState.ASSIGNED, Instant.EPOCH, "");
+
+  private NetworkStateProjection() {}
+
+  /** The excerpt of an object. */
+  static StoreObject of(StoreObject object) {
+    if (object instanceof Task task) {
+      return task(task);
+    } else if (object instanceof Service service) {
+      return service(service);
+    } else if (object instanceof Node node) {
+      return node(node);
+    } else if (object instanceof Network network) {
+      return network.withMeta(Meta.NEW.in(network.scope()));
+    } else if (object instanceof Cluster cluster) {
+      return cluster(cluster);
+    }
+    throw new IllegalArgumentException("no data plane needs " + object.id());
+  }
+
+  private static Cluster cluster(Cluster cluster) {
+    ClusterSpec spec = ClusterSpec.DEFAULT.withDataPathPort(cluster.spec().dataPathPort());
+    return new Cluster(cluster.id(), Meta.NEW, spec)
+        .withOverlayKeys(cluster.overlayKeys())
+        .withFeatureLevel(cluster.featureLevel());
+  }
+
+  private static Node node(Node node) {
+    NodeStatus status = node.status();
+    return new Node(
+        node.id(),
+        Meta.NEW,
+        NodeSpec.of(NodeRole.WORKER),
+        description(node.description()),
+        new NodeStatus(state(node), "", status.address(), Instant.EPOCH),
+        NodeRole.WORKER,
+        node.manager() != null && node.manager().leader() ? LEADER : null,
+        node.attachments().stream().sorted(Comparator.comparing(Attachment::network)).toList());
+  }
+
+  /**
+   * A worker that a new leader has not heard yet still carries traffic. To call it unknown would
+   * tell every worker about every other, twice at each election.
+   */
+  private static Node.NodeState state(Node node) {
+    boolean awaited =
+        node.status().state() == Node.NodeState.UNKNOWN && node.role() == NodeRole.WORKER;
+    return awaited ? Node.NodeState.READY : node.status().state();
+  }
+
+  private static NodeDescription description(NodeDescription told) {
+    NodeDescription name =
+        NodeDescription.UNKNOWN
+            .withHostname(told.hostname())
+            .withPlatform(told.platform())
+            .withDataPathAddress(told.dataPathAddress())
+            .withOwnRanges(told.ownRanges());
+    NodeDescription.Relay relay = told.relay();
+    return relay == null ? name : name.withRelay(relay);
+  }
+
+  private static Service service(Service service) {
+    return new Service(
+        service.id(),
+        Meta.NEW.in(service.scope()),
+        spec(service.spec()),
+        service.specVersion(),
+        service.history().stream()
+            .map(each -> new SpecRevision(each.version(), spec(each.spec())))
+            .toList(),
+        0,
+        service.isRemoved() ? Endpoint.NONE : service.endpoint(),
+        null,
+        null,
+        service.removed(),
+        List.of(),
+        0,
+        false,
+        hold(service.hold()),
+        service.canarySlots());
+  }
+
+  private static @Nullable Hold hold(@Nullable Hold hold) {
+    return hold == null
+        ? null
+        : new Hold(
+            Hold.Stage.READY,
+            Instant.EPOCH,
+            hold.stableVersion(),
+            hold.version(),
+            Map.of(),
+            List.of(),
+            false);
+  }
+
+  private static ServiceSpec spec(ServiceSpec spec) {
+    Map<String, String> labels = new TreeMap<>(spec.labels());
+    String hostname = spec.task().container().hostname();
+    labels
+        .keySet()
+        .removeIf(key -> !isNamedIn(hostname, key) && LABELS.stream().noneMatch(key::startsWith));
+    ServiceSpecBuilder shown = ServiceSpecBuilder.builder();
+    Integer share = spec.effectiveUpdate().canaryShare();
+    if (share != null) {
+      shown.update(UpdatePolicy.DEFAULT.withCanaryShare(share));
+    }
+    return shown
+        .name(spec.name())
+        .labels(labels)
+        .task(
+            TaskSpecBuilder.builder()
+                .container(container(spec.task().container()))
+                .networks(spec.task().networks())
+                .build())
+        .endpoint(spec.endpoint())
+        .build();
+  }
+
+  private static boolean isNamedIn(@Nullable String template, String label) {
+    return template != null && template.contains("Labels") && template.contains(label);
+  }
+
+  private static ContainerSpec container(ContainerSpec told) {
+    ContainerSpec ports = NO_PROGRAM.withExposedPorts(told.exposedPorts());
+    String hostname = told.hostname();
+    ContainerSpec named = hostname == null ? ports : ports.withHostname(hostname);
+    ContainerSpec.DnsConfig dns = told.dns();
+    return dns == null ? named : named.withDns(dns);
+  }
+
+  private static Task task(Task task) {
+    return new Task(
+        task.id(),
+        Meta.NEW.in(task.scope()),
+        task.serviceId(),
+        task.specVersion(),
+        task.slot(),
+        task.nodeId(),
+        task.desiredState(),
+        status(task.status()),
+        task.attachments(),
+        List.of(),
+        0,
+        0);
+  }
+
+  private static TaskStatus status(TaskStatus status) {
+    if (status.state().isBefore(TaskState.STARTING)) {
+      return PREPARING;
+    }
+    ContainerStatus container = status.container();
+    boolean ready = status.health() == null || status.health().ready();
+    return new TaskStatus(
+        status.state(),
+        Instant.EPOCH,
+        "",
+        "",
+        status.reason() instanceof Reason.NodeLost lost ? lost : null,
+        container == null
+            ? null
+            : new ContainerStatus("", 0, null, container.exposedPorts(), container.address()),
+        ready ? null : TaskHealth.STARTING);
+  }
+}

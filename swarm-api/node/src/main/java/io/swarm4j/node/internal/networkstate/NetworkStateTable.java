@@ -1,0 +1,233 @@
+package io.swarm4j.node.internal.networkstate;
+
+import io.swarm4j.model.Attachment;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkId;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.node.internal.networkstate.ObjectBatch.Step;
+import io.swarm4j.node.internal.rpc.StateChecksums;
+import io.swarm4j.store.View;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state as it was last published, by topic. Each object is projected and encoded once, however
+ * many workers get it. Not thread-safe.
+ */
+final class NetworkStateTable {
+  private final List<Map<Id, Row>> buckets =
+      Stream.<Map<Id, Row>>generate(HashMap::new).limit(StateChecksums.BUCKETS).toList();
+  private final Map<Integer, ObjectBatch> commonBuckets = new HashMap<>();
+  private final TopicIndex<Row> index = new TopicIndex<>();
+  private View view;
+  private NetworkInterest common;
+
+  /** An object as it is sent, with its hash for the {@link StateChecksums}. */
+  record Encoded(StoreObject object, Payload bytes, long hash) {
+    static Encoded of(StoreObject object) {
+      byte[] bytes = ObjectBatch.FORMAT.encode(object);
+      return new Encoded(object, new Payload(bytes), StateChecksums.hash(object.id(), bytes));
+    }
+  }
+
+  /** One version of a projected object. */
+  static final class Row {
+    final StoreObject object;
+    final Set<NetworkId> topics;
+    private @Nullable Encoded whole;
+    private @Nullable Map<BitSet, Encoded> restricted;
+
+    private Row(StoreObject object, Set<NetworkId> topics) {
+      this.object = object;
+      this.topics = topics;
+    }
+
+    /** What a worker gets of it; null if nothing. */
+    @Nullable Encoded seenBy(NetworkInterest interest) {
+      if (!interest.includes(object, topics)) {
+        return null;
+      }
+      BitSet hidden = interest.hidden(object);
+      if (hidden.isEmpty()) {
+        whole = whole == null ? Encoded.of(object) : whole;
+        return whole;
+      }
+      restricted = restricted == null ? new HashMap<>(2) : restricted;
+      return restricted.computeIfAbsent(hidden, first -> Encoded.of(interest.restrict(object)));
+    }
+  }
+
+  /** A row that has changed; null on the side on which no data plane needs the object. */
+  record Update(@Nullable Row before, @Nullable Row after) {
+    StoreObject latest() {
+      return Objects.requireNonNull(after == null ? before : after).object;
+    }
+
+    /** Whether a service concerns other workers from now on. */
+    boolean movesService() {
+      return before != null
+          && after != null
+          && after.object instanceof Service
+          && !before.topics.equals(after.topics);
+    }
+
+    /** What it is to a worker that had one interest before, and has another after. */
+    Step seenBy(NetworkInterest former, NetworkInterest next) {
+      return new Step(
+          before == null ? null : before.seenBy(former), after == null ? null : after.seenBy(next));
+    }
+
+    /** Those of both sides. */
+    Set<NetworkId> topics() {
+      Set<NetworkId> topics = new HashSet<>(before == null ? Set.of() : before.topics);
+      topics.addAll(after == null ? Set.of() : after.topics);
+      return topics;
+    }
+
+    /**
+     * The topics whose subscribers may see a difference: a node joins an overlay unseen by others.
+     */
+    Set<NetworkId> audience() {
+      if (before != null
+          && before.object instanceof Node was
+          && after != null
+          && after.object instanceof Node is
+          && was.with().attachments(is.attachments()).build().equals(is)) {
+        return Stream.concat(was.attachments().stream(), is.attachments().stream())
+            .filter(each -> was.attachments().contains(each) != is.attachments().contains(each))
+            .map(Attachment::network)
+            .collect(Collectors.toSet());
+      }
+      return topics();
+    }
+  }
+
+  NetworkStateTable(View first) {
+    view = first;
+    common = NetworkInterest.common(first);
+    first.objects().forEach(object -> refresh(object.id(), update -> {}));
+  }
+
+  View view() {
+    return view;
+  }
+
+  List<Row> rows(Set<NetworkId> topics) {
+    return index.find(topics);
+  }
+
+  /** The row of an object that always has one: the cluster, or a network. */
+  Row row(StoreObject object) {
+    return Objects.requireNonNull(bucketOf(object.id()).get(object.id()));
+  }
+
+  private Map<Id, Row> bucketOf(Id id) {
+    return buckets.get(StateChecksums.bucket(id));
+  }
+
+  /** What all workers get. */
+  NetworkInterest common() {
+    return common;
+  }
+
+  /** One bucket of what all workers get, for one that has nothing of it. */
+  ObjectBatch commonBucket(int bucket) {
+    return commonBuckets.computeIfAbsent(
+        bucket,
+        stale ->
+            ObjectBatch.of(
+                buckets.get(bucket).values().stream()
+                    .map(row -> new Step(null, row.seenBy(common)))
+                    .filter(Step::changes)
+                    .toList()));
+  }
+
+  /**
+   * Moves on to a later state.
+   *
+   * @param changed every object that was written or deleted since the last one
+   */
+  Collection<Update> advance(View later, Set<Id> changed) {
+    view = later;
+    Map<Id, Update> updates = new LinkedHashMap<>();
+    Consumer<Update> note = update -> updates.put(update.latest().id(), update);
+    changed.stream().filter(id -> !(id instanceof TaskId)).forEach(id -> refresh(id, note));
+    // A service names its networks, so its topics change when one of them comes or goes.
+    List<String> scopes =
+        updates.values().stream()
+            .map(Update::latest)
+            .filter(Network.class::isInstance)
+            .map(StoreObject::scope)
+            .distinct()
+            .toList();
+    if (!scopes.isEmpty()) {
+      common = NetworkInterest.common(view);
+      commonBuckets.clear();
+    }
+    scopes.forEach(scope -> view.in(scope).services().forEach(each -> refresh(each.id(), note)));
+    for (Update update : List.copyOf(updates.values())) {
+      if (update.latest() instanceof Service service
+          && (update.before() == null || update.after() == null || update.movesService())) {
+        view.tasksOf(service.id()).forEach(task -> refresh(task.id(), note));
+      }
+    }
+    changed.stream().filter(TaskId.class::isInstance).forEach(id -> refresh(id, note));
+    return updates.values();
+  }
+
+  private void refresh(Id id, Consumer<Update> changed) {
+    Map<Id, Row> rows = bucketOf(id);
+    Row before = rows.get(id);
+    Row after = rowOf(view.object(id));
+    boolean same =
+        before == null
+            ? after == null
+            : after != null
+                && before.object.equals(after.object)
+                && before.topics.equals(after.topics);
+    if (same) {
+      return;
+    }
+    if (before != null) {
+      rows.remove(id);
+      index.remove(before, before.topics);
+    }
+    if (after != null) {
+      rows.put(id, after);
+      index.add(after, after.topics);
+    }
+    commonBuckets.remove(StateChecksums.bucket(id));
+    changed.accept(new Update(before, after));
+  }
+
+  private @Nullable Row rowOf(@Nullable StoreObject object) {
+    if (object == null) {
+      return null;
+    }
+    Set<NetworkId> topics;
+    if (object instanceof Task task) {
+      Row service = bucketOf(task.serviceId()).get(task.serviceId());
+      topics = service != null && NetworkInterest.hasAddress(task) ? service.topics : Set.of();
+    } else {
+      topics = NetworkInterest.topicsOf(object, view);
+    }
+    return topics.isEmpty() ? null : new Row(NetworkStateProjection.of(object), topics);
+  }
+}

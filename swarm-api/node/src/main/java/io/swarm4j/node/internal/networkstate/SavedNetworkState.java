@@ -1,0 +1,167 @@
+package io.swarm4j.node.internal.networkstate;
+
+import io.swarm4j.model.NodeId;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.SwarmException;
+import io.swarm4j.node.internal.pki.NodeTls;
+import io.swarm4j.node.internal.relay.HostDataPlane;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
+import io.swarm4j.node.internal.rpc.RecordMarshaller;
+import io.swarm4j.store.FollowedState;
+import io.swarm4j.store.View;
+import io.swarm4j.store.seal.KeyRing;
+import io.swarm4j.store.seal.SafeFile;
+import io.swarm4j.store.seal.Seal;
+import io.swarm4j.store.seal.UnlockKey;
+import io.swarm4j.time.Chance;
+import io.swarm4j.time.Loop;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.PrivateKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps on disk what a node's data plane knows, for tasks that outlive the node's process: started
+ * again without a manager, the node continues from there.
+ *
+ * <p>The file holds the keys of encrypted overlays, so it is sealed with the node's own key, which
+ * a locked manager does not have. It counts only until the machine is restarted.
+ */
+public final class SavedNetworkState implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SavedNetworkState.class);
+  private static final RecordMarshaller<FromManager> FORMAT =
+      new RecordMarshaller<>(FromManager.class);
+
+  /** How long a manager has to tell the current state, which spares the plane a step back. */
+  static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+  static final Duration PERIOD = Duration.ofMillis(250);
+
+  /**
+   * A large state is saved less often. The pause follows its size and not the time of the last
+   * write, which is long on a busy machine, where a crash is most likely.
+   */
+  private static final Duration REST_PER_OBJECT = Duration.ofNanos(200_000);
+
+  /** Below all that a manager can tell, even one that was restored from a backup. */
+  private static final long REVISION = 1;
+
+  private final Path file;
+  private final NodeId node;
+  private final NodeTls.Source own;
+  private final FollowedState state;
+  private final Loop loop;
+  private final BooleanSupplier needed;
+  private final byte[] machine = HostDataPlane.machine().getBytes(StandardCharsets.UTF_8);
+  private View seen = View.EMPTY;
+  private List<StoreObject> saved = List.of();
+  private @Nullable PrivateKey sealedWith;
+  private boolean failing;
+  private boolean closed;
+
+  /**
+   * Does nothing before {@link #start}.
+   *
+   * @param loop may block
+   * @param needed whether a restart could leave the node with tasks but without the state
+   */
+  public SavedNetworkState(
+      Path file, NodeTls.Source own, FollowedState state, Loop loop, BooleanSupplier needed) {
+    this.needed = needed;
+    this.file = file;
+    this.node = own.credentials().identity().node();
+    this.own = own;
+    this.state = state;
+    this.loop = loop;
+  }
+
+  public void start() {
+    loop.schedule(TIMEOUT, this::recall);
+    loop.schedule(PERIOD, this::check);
+  }
+
+  private synchronized void recall() {
+    if (closed || state.view().revision() != 0 || !Files.exists(file)) {
+      return;
+    }
+    try {
+      Seal seal = seal(own.credentials().key());
+      byte[] clear = seal.open(ByteBuffer.wrap(Files.readAllBytes(file)), machine);
+      if (FORMAT.parse(new ByteArrayInputStream(clear)) instanceof Reachable last
+          && state.beginWith(REVISION, last.puts())) {
+        LOG.info("names and addresses are those last known, until a manager answers");
+      }
+    } catch (IOException | SwarmException | StatusRuntimeException unfit) {
+      LOG.info("{} is from before the machine's start, or damaged; waiting for a manager", file);
+      LOG.debug("it is not used", unfit);
+    }
+  }
+
+  private synchronized void check() {
+    if (closed) {
+      return;
+    }
+    try {
+      save();
+      failing = false;
+    } catch (IOException unwritable) {
+      if (!failing) {
+        LOG.warn("cannot write {}: {}; tasks may find no names after a crash", file, unwritable);
+      }
+      failing = true;
+    }
+    Duration rest = REST_PER_OBJECT.multipliedBy(saved.size());
+    loop.schedule(rest.compareTo(PERIOD) > 0 ? rest : PERIOD, this::check);
+  }
+
+  private void save() throws IOException {
+    View view = state.view();
+    PrivateKey key = own.credentials().key();
+    if (view.revision() == 0 || (view == seen && key.equals(sealedWith))) {
+      return;
+    }
+    List<StoreObject> objects =
+        needed.getAsBoolean() && !view.tasksOn(node).isEmpty()
+            ? NetworkInterest.of(node, view).select(view)
+            : List.of();
+    if (objects.isEmpty()) {
+      Files.deleteIfExists(file);
+    } else if (!objects.equals(saved) || !key.equals(sealedWith)) {
+      Reachable whole = new Reachable(REVISION, true, false, objects, List.of());
+      SafeFile.write(file, seal(key).seal(FORMAT.encode(whole), machine));
+    }
+    seen = view;
+    saved = objects;
+    sealedWith = key;
+  }
+
+  private static Seal seal(PrivateKey key) {
+    try {
+      byte[] derived = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
+      return new Seal(KeyRing.of(UnlockKey.of(new Payload(derived))), Chance.secure());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  /** Deletes the file: the node has ended its tasks. Any thread. */
+  @Override
+  public synchronized void close() throws IOException {
+    closed = true;
+    Files.deleteIfExists(file);
+  }
+}

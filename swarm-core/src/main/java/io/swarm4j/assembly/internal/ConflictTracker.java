@@ -1,0 +1,178 @@
+package io.swarm4j.assembly.internal;
+
+import io.swarm4j.assembly.internal.LeaderLink.Write;
+import io.swarm4j.model.Cluster;
+import io.swarm4j.model.Config;
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Network;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Quota;
+import io.swarm4j.model.Scope;
+import io.swarm4j.model.Secret;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.StoreTransaction;
+import io.swarm4j.store.Transaction;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers when changes of a kind last touched each area of the state: a scope, or something that
+ * scopes share. A request rests only on the areas that it writes to, so tenants do not make each
+ * other's requests run again. On the leader's loop only.
+ */
+final class ConflictTracker {
+  // Areas beside the scopes, whose names have no slash.
+  private static final String NODES_AND_SETTINGS = "/swarm";
+  private static final String PORTS_AND_SUBNETS = "/addresses";
+  private static final String DELETED_SCOPES = "/scopes";
+
+  /** Groups come and go with their objects, so they are forgotten all at once from time to time. */
+  private static final int MAX_GROUPS = 10_000;
+
+  private final Predicate<Change> kind;
+  private final Map<String, Long> last = new HashMap<>();
+  private final Map<String, Long> lastInGroup = new HashMap<>();
+  private long groupsUnknownUntil = Long.MAX_VALUE;
+
+  /** Revision up to which any area may have changed. */
+  private long unknownUntil = Long.MAX_VALUE;
+
+  ConflictTracker(Predicate<Change> kind) {
+    this.kind = kind;
+  }
+
+  /** Forgets all, and takes every area to have changed at a revision. */
+  void reset(long revision) {
+    last.clear();
+    unknownUntil = revision;
+    resetGroups(revision);
+  }
+
+  private void resetGroups(long revision) {
+    lastInGroup.clear();
+    groupsUnknownUntil = revision;
+  }
+
+  void note(List<Change> changes, long revision) {
+    if (lastInGroup.size() > MAX_GROUPS) {
+      resetGroups(revision);
+    }
+    for (Change change : changes) {
+      if (kind.test(change)) {
+        areas(change).forEach(area -> last.put(area, revision));
+        groups(change).forEach(group -> lastInGroup.put(group, revision));
+        if (change.after() == null && change.before() instanceof Scope scope) {
+          last.remove(scope.name());
+        }
+      }
+    }
+  }
+
+  /** Whether none has touched what a request rests on since the state that it ran on. */
+  boolean noneSince(Write request, Transaction tx) {
+    Set<String> read = new HashSet<>(Set.of(NODES_AND_SETTINGS));
+    Stream.concat(
+            request.changes().puts().stream(),
+            request.changes().deletes().stream().map(tx::object).filter(Objects::nonNull))
+        .forEach(
+            object -> {
+              read.addAll(areas(object));
+              read.add(object instanceof Scope ? DELETED_SCOPES : object.scope());
+            });
+    return read.stream().allMatch(area -> request.base() >= last.getOrDefault(area, unknownUntil))
+        && !(tx instanceof StoreTransaction turn
+            && turn.journal().stream()
+                .anyMatch(
+                    change -> kind.test(change) && !Collections.disjoint(read, areas(change))));
+  }
+
+  /**
+   * Whether none has touched the objects that one request may write together with {@code made}: the
+   * rest of its stack, or the services that a new version of a secret or config renews.
+   */
+  boolean noneInGroupSince(StoreObject made, Write request, Transaction tx) {
+    List<String> read = new ArrayList<>(stack(made));
+    if (made instanceof VersionedPayload payload && payload.which().version() > 1) {
+      read.add(payloadUsers(made));
+    }
+    return read.stream()
+            .allMatch(
+                group -> request.base() >= lastInGroup.getOrDefault(group, groupsUnknownUntil))
+        && !(tx instanceof StoreTransaction turn
+            && turn.journal().stream()
+                .anyMatch(
+                    change -> kind.test(change) && !Collections.disjoint(read, groups(change))));
+  }
+
+  private static List<String> groups(Change change) {
+    List<String> groups = new ArrayList<>(stack(change.before()));
+    groups.addAll(stack(change.after()));
+    if (change.after() instanceof Service service) {
+      ContainerSpec container = service.spec().task().container();
+      if (!container.secrets().isEmpty() || !container.configs().isEmpty()) {
+        groups.add(payloadUsers(service));
+      }
+    }
+    return groups;
+  }
+
+  private static String payloadUsers(StoreObject object) {
+    return object.scope() + "/payload users";
+  }
+
+  private static List<String> stack(@Nullable StoreObject object) {
+    if (object == null) {
+      return List.of();
+    }
+    String stack = labels(object).get(Quota.NAMESPACE);
+    return stack == null ? List.of() : List.of(object.scope() + "/stack/" + stack);
+  }
+
+  private static Map<String, String> labels(StoreObject object) {
+    if (object instanceof Service service) {
+      return service.spec().labels();
+    } else if (object instanceof Network network) {
+      return network.spec().labels();
+    } else if (object instanceof Secret secret) {
+      return secret.spec().labels();
+    }
+    return object instanceof Config config ? config.spec().labels() : Map.of();
+  }
+
+  private static List<String> areas(Change change) {
+    return change.after() == null && change.before() instanceof Scope scope
+        ? List.of(scope.name(), DELETED_SCOPES)
+        : areas(change.latest());
+  }
+
+  private static List<String> areas(StoreObject object) {
+    if (object instanceof Node || object instanceof Cluster) {
+      return List.of(NODES_AND_SETTINGS);
+    } else if (object instanceof Scope scope) {
+      return List.of(scope.name());
+    }
+    return claimsAddresses(object)
+        ? List.of(object.scope(), PORTS_AND_SUBNETS)
+        : List.of(object.scope());
+  }
+
+  private static boolean claimsAddresses(StoreObject object) {
+    if (object instanceof Network network) {
+      return network.spec().ingress() || !network.spec().pools().isEmpty();
+    }
+    return object instanceof Service service
+        && service.spec().endpoint().ports().stream().anyMatch(port -> port.published() != 0);
+  }
+}

@@ -1,0 +1,197 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.model.MovePolicy;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.Node.NodeState;
+import io.swarm4j.model.Reason;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.Takeover;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UpdateStatus;
+import io.swarm4j.orchestrator.OutdatedTasks;
+import io.swarm4j.orchestrator.Updater;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares what the swarm says and decides with what really runs on its machines.
+ *
+ * <p>The managers are not blamed for what they cannot know: a task that has ended on a node that
+ * they take for connected, and whose report or missing heartbeats are still to come.
+ */
+final class ConvergenceInvariants {
+  static final String AWAIT = "a service that has converged really runs";
+  static final String UPDATE = "an update completes only once a task of it has run";
+  static final String HANDOVER = "the old task serves until the new one listens";
+
+  /** So late that no task is too young: only the state decides. */
+  private static final Duration LATER = Duration.ofDays(1);
+
+  private final SimulatedCluster cluster;
+  private final BiConsumer<String, String> breach;
+
+  /** When the last roll-out of each service began of which a task has started. */
+  private final Map<ServiceId, Instant> proven = new HashMap<>();
+
+  /** Reports the rule that does not hold, and how, to {@code breach}. */
+  ConvergenceInvariants(SimulatedCluster cluster, BiConsumer<String, String> breach) {
+    this.cluster = cluster;
+    this.breach = breach;
+  }
+
+  void check(Commit commit) {
+    View view = commit.after();
+    Set<ServiceId> touched = new LinkedHashSet<>();
+    for (Change change : commit.changes()) {
+      if (change.after() instanceof Task task) {
+        touched.add(task.serviceId());
+        noteStart(view, task);
+        if (change.before() instanceof Task before
+            && before.isDesiredAlive()
+            && before.status().isServing()
+            && !task.isDesiredAlive()) {
+          checkHandover(view, task);
+        }
+      } else if (change.after() instanceof Service service) {
+        touched.add(service.id());
+        if (isCompleted(service) && change.before() instanceof Service old && !isCompleted(old)) {
+          checkUpdate(view, service);
+        }
+      } else if (change.after() instanceof Node node) {
+        view.tasksOn(node.id()).forEach(task -> touched.add(task.serviceId()));
+      }
+    }
+    touched.forEach(id -> checkAwait(view, view.service(id)));
+  }
+
+  void checkAll(View view) {
+    view.services().forEach(service -> checkAwait(view, service));
+  }
+
+  private void checkAwait(View view, @Nullable Service service) {
+    Instant later = cluster.time().now().plus(LATER);
+    if (service == null
+        || service.spec().mode().isJob()
+        || !cluster.options().parts().isConverged(view, service, later)) {
+      return;
+    }
+    for (Task task : view.tasksOf(service.id())) {
+      String wrong = task.isDesiredAlive() ? wrongWith(view, service, task) : "";
+      if (!wrong.isEmpty()) {
+        breach.accept(
+            AWAIT, "service " + service.name() + " has converged, but task " + task.id() + wrong);
+      }
+    }
+  }
+
+  private String wrongWith(View view, Service service, Task task) {
+    SimulatedMachine machine = machineOf(task);
+    Node node = task.nodeId() == null ? null : view.node(task.nodeId());
+    if (node == null || OutdatedTasks.isOutdated(view, service, task)) {
+      return " has no node, or an old spec";
+    } else if (machine == null) {
+      return "";
+    } else if (machine.runtime.isSilent(task.id())) {
+      return " does not listen";
+    } else if (machine.runtime.isRunning(task.id())) {
+      return "";
+    } else if (node.status().state() != NodeState.READY) {
+      return " does not run on " + machine.name + ", which is " + node.status().state();
+    }
+    return machine.registered && !machine.runtime.has(task.id())
+        ? " is of a previous incarnation of " + machine.name
+        : "";
+  }
+
+  private static boolean isCompleted(Service service) {
+    UpdateStatus status = service.updateStatus();
+    return status != null
+        && (status.state() == UpdateStatus.State.COMPLETED
+            || status.state() == UpdateStatus.State.ROLLBACK_COMPLETED);
+  }
+
+  /** Tasks are deleted when their service is scaled down, and have run all the same. */
+  private void noteStart(View view, Task task) {
+    Service service = view.service(task.serviceId());
+    UpdateStatus update = service == null ? null : service.updateStatus();
+    if (service != null
+        && update != null
+        && task.status().container() != null
+        && !OutdatedTasks.isOutdated(view, service, task)) {
+      proven.put(service.id(), update.startedAt());
+    }
+  }
+
+  private void checkUpdate(View view, Service service) {
+    if (Objects.requireNonNull(service.updateStatus())
+        .startedAt()
+        .equals(proven.get(service.id()))) {
+      return;
+    }
+    List<Task> tasks =
+        view.tasksOf(service.id()).stream()
+            .filter(task -> !OutdatedTasks.isOutdated(view, service, task))
+            .toList();
+    if (tasks.stream().anyMatch(Task::isDesiredAlive)
+        && tasks.stream().allMatch(task -> task.status().container() == null)) {
+      breach.accept(UPDATE, "no task of service " + service.name() + " has started");
+    }
+  }
+
+  /** Looks at a task that served until now, and is told to end. */
+  private void checkHandover(View view, Task old) {
+    Service service = view.service(old.serviceId());
+    Reason why = old.status().reason();
+    if (service == null) {
+      return;
+    }
+    List<Task> others = view.tasksOf(service.id()).stream().filter(Task::isDesiredAlive).toList();
+    if (Updater.REPLACED.equals(why)) {
+      for (Task next : others) {
+        Takeover takeover = next.takeover();
+        if (next.slot().equals(old.slot())
+            && takeover != null
+            && takeover.startsFirst()
+            && next.generation() > old.generation()
+            && isSilent(next)) {
+          breach.accept(HANDOVER, "task " + old.id() + " ends before " + next.id() + " listens");
+        }
+      }
+    } else if (why instanceof Reason.ConstraintViolated
+        && service.spec().mode().isGlobal()
+        && MovePolicy.orDefault(service.spec().labels()).onPlacementChange()
+            != MovePolicy.OnPlacementChange.AT_ONCE
+        && others.stream().noneMatch(task -> task.state() == TaskState.RUNNING)
+        && others.stream().anyMatch(task -> task.generation() == view.revision() && isNew(task))) {
+      breach.accept(HANDOVER, "task " + old.id() + " ends as its successors are only created");
+    }
+  }
+
+  private static boolean isNew(Task task) {
+    return task.desiredState() == TaskState.RUNNING
+        && task.status().reason() instanceof Reason.InProgress;
+  }
+
+  private boolean isSilent(Task task) {
+    SimulatedMachine machine = machineOf(task);
+    return machine != null && machine.runtime.isSilent(task.id());
+  }
+
+  private @Nullable SimulatedMachine machineOf(Task task) {
+    String name = task.nodeId() == null ? null : cluster.machineOf(task.nodeId());
+    return name == null ? null : cluster.machine(name);
+  }
+}

@@ -1,0 +1,199 @@
+package io.swarm4j.sim;
+
+import io.swarm4j.assembly.internal.SimulatedApplication;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.NodeDescription;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.SlotKey;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskId;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.Commit;
+import io.swarm4j.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the workers of a simulated cluster to what their users rely on, by what really runs: one
+ * holder of a slot at a time, with rising tokens; no slot without one for long; and each scheduled
+ * run once.
+ */
+final class DeclaredWorkerInvariants {
+  private static final String ONE_HOLDER = "a resource never sees two holders at work";
+  private static final String EACH_RUN_ONCE = "no scheduled run is lost or doubled";
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  /** How long a member that resumes may take to notice that its lease has expired. */
+  private static final Duration NOTICE = Duration.ofMillis(500);
+
+  /** How long after the last fault a swarm with a leader has all slots filled. */
+  private static final Duration RECOVERY = Duration.ofSeconds(20);
+
+  private final SimulatedCluster cluster;
+  private final Map<TaskId, Holder> holders = new HashMap<>();
+  private final Map<Resource, Long> tokens = new HashMap<>();
+  private final Map<String, Instant> resumed = new HashMap<>();
+  private final TreeMap<Instant, JobRun> runs = new TreeMap<>();
+  private Instant disturbed;
+  private List<String> running = List.of();
+
+  /** What a fence protects; it outlasts a service that is replaced. */
+  private record Resource(String service, SlotKey slot) {}
+
+  private record Holder(Resource resource, ServiceId service, long token) {}
+
+  DeclaredWorkerInvariants(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.disturbed = cluster.time().now();
+    cluster.network().onChange(this::disturbed);
+    cluster.users().schedule(POLL_INTERVAL, this::check);
+  }
+
+  void disturbed() {
+    disturbed = cluster.time().now();
+  }
+
+  void resumed(String machine) {
+    resumed.put(machine, cluster.time().now());
+  }
+
+  void committed(Commit commit) {
+    for (Change change : commit.changes()) {
+      if (change.after() instanceof Task task && !holders.containsKey(task.id())) {
+        Service service = commit.after().service(task.serviceId());
+        if (service != null) {
+          Resource resource = new Resource(service.name(), task.slot());
+          holders.put(task.id(), new Holder(resource, service.id(), task.generation()));
+        }
+      } else if (change.after() instanceof Service service && service.job() != null) {
+        service.job().runs().forEach(this::note);
+      }
+    }
+  }
+
+  private void note(JobRun run) {
+    Instant due = run.due();
+    if (due == null) {
+      return;
+    }
+    JobRun known = runs.put(due, run);
+    if (known != null && known.iteration() != run.iteration()) {
+      breach(EACH_RUN_ONCE, "runs " + known.iteration() + " and " + run.iteration() + " of " + due);
+    }
+    if (!run.isActive() && run.state() != JobRun.State.COMPLETED) {
+      breach(EACH_RUN_ONCE, "the run of " + due + " is " + run.state() + ": " + run.message());
+    }
+    Instant before = runs.lowerKey(due);
+    if (before != null && !before.plus(SimulatedApplication.JOB_PERIOD).equals(due)) {
+      breach(EACH_RUN_ONCE, "there is no run between those of " + before + " and " + due);
+    }
+  }
+
+  /** A task begins to work, and shows its token. */
+  void starting(String machine, TaskId task) {
+    Holder holder = holders.get(task);
+    if (holder == null || cluster.machine(machine).paused) {
+      return;
+    }
+    Long highest = tokens.put(holder.resource(), holder.token());
+    if (highest != null && highest > holder.token()) {
+      breach(ONE_HOLDER, holder + " starts on " + machine + " after token " + highest);
+    }
+    Holder other = working(task).get(holder.resource());
+    if (other != null) {
+      breach(ONE_HOLDER, holder + " starts on " + machine + " beside " + other);
+    }
+  }
+
+  /** The holders on members that can act, but for one; two of a resource are a breach. */
+  private Map<Resource, Holder> working(@Nullable TaskId except) {
+    Map<Resource, Holder> found = new HashMap<>();
+    Instant noticed = cluster.time().now().minus(NOTICE);
+    for (String machine : cluster.machines()) {
+      if (cluster.machine(machine).paused
+          || resumed.getOrDefault(machine, Instant.MIN).isAfter(noticed)) {
+        continue; // its token is all that keeps it out
+      }
+      for (TaskId task : cluster.runtime(machine).runningTasks()) {
+        Holder holder = task.equals(except) ? null : holders.get(task);
+        Holder other = holder == null ? null : found.put(holder.resource(), holder);
+        if (other != null) {
+          breach(ONE_HOLDER, holder + " runs on " + machine + " beside " + other);
+        }
+      }
+    }
+    return found;
+  }
+
+  private void check() {
+    cluster.users().schedule(POLL_INTERVAL, this::check);
+    Map<Resource, Holder> working = working(null);
+    List<String> up = cluster.running();
+    if (cluster.leader() == null || !up.equals(running)) {
+      running = up;
+      disturbed();
+    }
+    if (disturbed.plus(RECOVERY).isBefore(cluster.time().now())) {
+      cluster.view().services().forEach(service -> requireFilled(service, working));
+    }
+  }
+
+  private void requireFilled(Service service, Map<Resource, Holder> working) {
+    if (!service.isRemoved()
+        && service.spec().mode() instanceof ServiceMode.Replicated mode
+        && canRun(service)) {
+      long filled = working.values().stream().filter(h -> h.service().equals(service.id())).count();
+      if (filled < mode.replicas() - 1 || (filled < mode.replicas() && !isMoving(service))) {
+        breach(
+            "no shard stays without a worker",
+            service.name() + " has " + filled + " of " + mode.replicas() + " at work");
+      }
+    }
+  }
+
+  /** Whether an update or a rebalancing may have stopped one of its tasks a moment ago. */
+  private boolean isMoving(Service service) {
+    Instant recently = cluster.time().now().minus(POLL_INTERVAL);
+    return cluster.view().tasksOf(service.id()).stream()
+        .anyMatch(task -> task.meta().updatedAt().isAfter(recently));
+  }
+
+  private boolean canRun(Service service) {
+    View view = cluster.view();
+    return view.nodes().stream()
+        .filter(node -> node.isSchedulable())
+        .map(node -> node.description().images())
+        .anyMatch(images -> has(images, service.spec().task().container().image()));
+  }
+
+  private static boolean has(NodeDescription.@Nullable Images images, String image) {
+    return images != null && images.registered().stream().anyMatch(each -> each.endsWith(image));
+  }
+
+  /** What is still on its way; empty if nothing is. */
+  List<String> problems() {
+    List<String> found = new ArrayList<>();
+    if (cluster.options().parts() instanceof SimulatedApplication) {
+      Instant recent = cluster.time().now().minus(SimulatedApplication.JOB_PERIOD.multipliedBy(2));
+      if (runs.isEmpty() || runs.lastKey().isBefore(recent)) {
+        found.add("the schedule is behind");
+      }
+      runs.headMap(recent).values().stream()
+          .filter(JobRun::isActive)
+          .forEach(run -> found.add("the run of " + run.due() + " has not ended"));
+    }
+    return found;
+  }
+
+  private void breach(String invariant, String text) {
+    cluster.supervision().breach(invariant, text);
+  }
+}
