@@ -139,10 +139,19 @@ public final class Redactor {
     return this;
   }
 
-  /** Adds what may be secret in the arguments of an image, which are mostly its own words. */
+  /**
+   * Adds what may be secret in the arguments of an image, which are mostly its own words. One of
+   * several lines is a script, whose variables and messages are about passwords without being any.
+   */
   public Redactor hideArguments(String name, List<String> words) {
     for (String word : words) {
-      LikelySecrets.credentials(word).forEach(credential -> hideCredential(name, credential));
+      for (String credential : LikelySecrets.credentials(word)) {
+        if (!word.contains("\n")) {
+          hideCredential(name, credential);
+        } else if (!credential.contains("$")) {
+          LikelySecrets.randomParts(credential).forEach(part -> hide(name, part));
+        }
+      }
       if (!onlySecrets && !word.matches("(?s).*[\\s/].*")) {
         LikelySecrets.randomParts(word).forEach(part -> hide(name, part));
       }

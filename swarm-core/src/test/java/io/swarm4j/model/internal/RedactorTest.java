@@ -98,6 +98,17 @@ class RedactorTest {
   }
 
   @Test
+  void theMessagesOfAnImagesScriptStayReadable() {
+    String message = "no password: set DB_PASSWORD, or AUTH_METHOD=trust";
+    String script = "TOKEN=Kq93TzLw\nlogin --pwfile=$HOME/password || echo '" + message + "'\n";
+
+    Redactor redactor = new Redactor().hideArguments("args", List.of("-c", script));
+
+    assertThat(redactor.redact(message)).isEqualTo(message);
+    assertThat(redactor.redact("bad Kq93TzLw")).isEqualTo("bad (hidden: args)");
+  }
+
+  @Test
   void aCommandLineInPlaceOfAProgramIsHidden() {
     ServiceSpec spec = spec(ContainerSpec.of("db").withArgs(List.of("mysql -pswordfish")));
 
