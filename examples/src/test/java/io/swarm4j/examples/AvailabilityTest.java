@@ -52,7 +52,7 @@ class AvailabilityTest {
       String progress = take();
 
       assertThat(empty).isFalse();
-      assertThat(Files.readString(Path.of("../docs/availability.md")))
+      assertThat(Files.readString(Path.of("../docs/updates.md")))
           .contains("```\n" + planned + "```\n")
           .contains("```\n" + progress + "```\n");
     }

@@ -10,11 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,44 +24,25 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DocumentedCodeTest {
   private static final Pattern BLOCK = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-  private static final String TESTS = "examples/src/test/java/io/swarm4j/examples/";
+  /** Where the code of the manual is compiled. */
+  private static final List<String> SOURCES =
+      List.of(
+          "src/main/java/io/swarm4j/examples/Hello.java",
+          "src/test/java/io/swarm4j/examples",
+          "projects",
+          "../swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java",
+          "../swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java");
 
-  /** Where the code of a page is compiled; several places are separated by spaces. */
-  private static final Map<String, String> SOURCES =
-      Map.ofEntries(
-          Map.entry(
-              "README.md",
-              "examples/src/main/java/io/swarm4j/examples/Hello.java examples/projects "
-                  + TESTS
-                  + "ScopesPageTest.java"),
-          Map.entry(
-              "docs/admission.md",
-              "swarm-api/embedded/src/test/java/io/swarm4j/AdmissionTest.java"),
-          Map.entry("docs/availability.md", TESTS + "AvailabilityTest.java"),
-          Map.entry("docs/callers.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/cluster.md", "examples/projects/cluster"),
-          Map.entry("docs/workers.md", "examples/projects/cluster"),
-          Map.entry("docs/compose.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/docker-cli.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/docker.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/embedding.md", TESTS + "EmbeddingTest.java"),
-          Map.entry("docs/extending.md", TESTS + "ExtendingTest.java"),
-          Map.entry("docs/first-steps.md", "examples/projects"),
-          Map.entry("docs/usage.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/metrics.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/networking.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/placement.md", TESTS + "PlacementTest.java"),
-          Map.entry("docs/platforms.md", "examples/projects/platform"),
-          Map.entry("docs/processes.md", TESTS + "ServerSnippets.java"),
-          Map.entry(
-              "docs/records.md",
-              "swarm-api/jackson/src/test/java/io/swarm4j/jackson/JsonCodecTest.java"),
-          Map.entry("docs/releases.md", TESTS + "ReleasesTest.java"),
-          Map.entry("docs/replication.md", TESTS + "ServerSnippets.java"),
-          Map.entry("docs/scopes.md", TESTS + "ScopesPageTest.java"),
-          Map.entry("docs/simulation.md", TESTS + "SimulationTest.java"),
-          Map.entry("docs/stand-ins.md", TESTS + "Memcached.java"),
-          Map.entry("docs/testing.md", "examples/projects/services"));
+  private static String code;
+
+  @BeforeAll
+  static void readSources() throws IOException {
+    StringBuilder sources = new StringBuilder();
+    for (String place : SOURCES) {
+      sources.append(read(Path.of(place)));
+    }
+    code = unindented(sources.toString());
+  }
 
   /** All pages that show code. */
   static List<String> pages() throws IOException {
@@ -78,19 +59,16 @@ class DocumentedCodeTest {
 
   @ParameterizedTest
   @MethodSource("pages")
-  void everyBlockStandsInTheSource(String page) throws IOException {
-    assertThat(SOURCES).containsKey(page);
-    Path root = Path.of("..");
-    StringBuilder sources = new StringBuilder();
-    for (String place : SOURCES.get(page).split(" ")) {
-      sources.append(read(root.resolve(place)));
-    }
-    String code = unindented(sources.toString());
-    Matcher blocks = BLOCK.matcher(Files.readString(root.resolve(page)));
+  void everyBlockIsWholeAndStandsInTheSource(String page) throws IOException {
+    Matcher blocks = BLOCK.matcher(Files.readString(Path.of("..", page)));
     int count = 0;
     while (blocks.find()) {
       count++;
-      assertThat(code).contains(unindented(blocks.group(1)));
+      String block = blocks.group(1);
+      assertThat(code.contains(unindented(block))).as("compiled:%n%s", block).isTrue();
+      assertThat(block.replace("{", ""))
+          .as("with all braces closed")
+          .hasSameSizeAs(block.replace("}", ""));
     }
     assertThat(count).isPositive();
   }

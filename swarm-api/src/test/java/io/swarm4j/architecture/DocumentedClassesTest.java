@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A reader finds each class that the pages for maintainers name, and only one of that name. */
 class DocumentedClassesTest {
@@ -18,9 +20,10 @@ class DocumentedClassesTest {
   /** A name in upper camel case as code, with the end of its package where it is ambiguous. */
   private static final Pattern CLASS = Pattern.compile("`((?:[a-z0-9]+\\.)*[A-Z][a-z]\\w*)`");
 
-  @Test
-  void theArchitecturePageNamesClassesThatExist() throws IOException {
-    assertEachIsOneFile(Files.readString(ROOT.resolve("docs/architecture.md")));
+  @ParameterizedTest
+  @ValueSource(strings = {"architecture", "protocol", "formats", "guarantees"})
+  void thePageNamesClassesThatExist(String page) throws IOException {
+    assertEachIsOneFile(Files.readString(ROOT.resolve("docs/" + page + ".md")));
   }
 
   @Test

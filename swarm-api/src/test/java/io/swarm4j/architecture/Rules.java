@@ -158,7 +158,7 @@ final class Rules {
                 "<init>|of|withState|advance"))
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
         .because(
-            "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/architecture.md");
+            "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/protocol.md");
   }
 
   /** The state of all scopes must not reach a tenant, so each class that asks for it is listed. */

@@ -16,10 +16,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The compatibility matrix in the documentation is true, row by row. */
+/** The table of endpoints and fields is true, row by row, and the manual names its exceptions. */
 class CompatibilityDocTest {
   private static final Path DOC = Path.of("../../docs/docker-compatibility.md");
 
+  private static final Path TABLE = Path.of("src/test/resources/io/swarm4j/engine/engine-api.md");
   private static ApiFixture fixture;
   private static String network;
   private static int names;
@@ -79,7 +80,7 @@ class CompatibilityDocTest {
   static List<Row> rows(String section) throws IOException {
     List<Row> rows = new ArrayList<>();
     boolean inside = false;
-    for (String line : Files.readAllLines(DOC)) {
+    for (String line : Files.readAllLines(TABLE)) {
       if (line.startsWith("## ")) {
         inside = line.equals("## " + section);
       } else if (inside && line.startsWith("| `")) {
@@ -139,6 +140,23 @@ class CompatibilityDocTest {
     assertThat(rows(section))
         .filteredOn(row -> row.verdict().startsWith("refused"))
         .allSatisfy(row -> assertThat(row.verdict()).matches("refused(:| where) .{10,}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ServiceSpec", "NetworkCreate", "InitRequest", "NodeSpec", "SwarmSpec"})
+  void theManualNamesEachFieldThatIsNotSimplySupported(String section) throws IOException {
+    List<String> manual =
+        Files.readString(DOC).replaceAll("\\[([^]]+)]\\([^)]*\\)", "$1").lines().toList();
+
+    assertThat(rows(section))
+        .filteredOn(row -> !row.verdict().equals("supported"))
+        .allMatch(
+            row ->
+                manual.stream()
+                    .anyMatch(
+                        line ->
+                            line.contains(row.field() + "`")
+                                && line.endsWith("| " + row.verdict() + " |")));
   }
 
   private static JsonNode value(Row row, String name) throws IOException {
