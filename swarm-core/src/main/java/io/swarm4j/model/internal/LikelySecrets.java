@@ -5,21 +5,36 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Tells the parts of a value that may be a password from its ordinary words. */
 final class LikelySecrets {
   private static final String NAME = "(?:pass|pw|secret|token|key|credential|auth|salt)";
   private static final Pattern SECRET_NAME = Pattern.compile(NAME, Pattern.CASE_INSENSITIVE);
 
-  /** In a URL, after a name that suggests one, or after such an option. */
-  private static final Pattern CREDENTIAL =
-      Pattern.compile(
-          "(?:(?<=\\w):(?!//)(?=[^\\s@]{1,256}@)|"
-              + NAME
-              + "\\w{0,20}+[\"']?\\s{0,8}[=:]\\s{0,8}[\"']?|(?:^|--)[\\w-]{0,20}"
-              + NAME
-              + "[\\w-]{0,20}+ {1,8}[\"']?|(?<!\\S)-p)([^\\s\"'&;,@]{3,}+)",
-          Pattern.CASE_INSENSITIVE | Pattern.MULTILINE);
+  /** A word of a command line or a setting, or several in quotes. */
+  private static final String VALUE =
+      "(?:'([^'\\n]{3,256}+)'|\"([^\"\\n]{3,256}+)\"|[\"']?([^\\s\"'&;,]{3,}+))";
+
+  /** Where passwords stand; the one group that has matched is the password. */
+  private static final List<Pattern> CREDENTIALS =
+      Stream.of(
+              // user:password@host, also without a user, and Oracle's user/password@host
+              "(?<=[\\w/]):(?!//)(?![\\w:+.-]{0,64}://)([^\\s@]{3,256}+)@",
+              "(?<![\\w./-])\\w{1,64}+/([^\\s/:]{3,256})@(?!sha256:)",
+              // password=value
+              NAME + "\\w{0,20}+[\"']?\\s{0,8}[=:]\\s{0,8}" + VALUE,
+              // --password value, and the same as a line of a file
+              "(?:^|(?<!\\w)-)[\\w-]{0,20}" + NAME + "[\\w-]{0,20}+ {1,8}" + VALUE,
+              // SQL
+              "(?:password|identified by) {1,8}(?=[\"'])" + VALUE,
+              // the short options of mysql, redis-cli and others, unless a path or number follows
+              "(?<!\\S)(?:-p|-[apw] {1,8}(?![-/.$]|\\d{1,5}(?!\\w)))" + VALUE,
+              // curl
+              "(?<!\\S)(?:-u|--user)[ =][\"']?[^\\s:]{0,64}+:" + VALUE)
+          .map(place -> Pattern.compile(place, Pattern.CASE_INSENSITIVE | Pattern.MULTILINE))
+          .toList();
 
   private static final Pattern TOKEN = Pattern.compile("[\\p{L}\\p{N}]{6,}+");
   private static final Pattern WORDS =
@@ -36,10 +51,10 @@ final class LikelySecrets {
 
   /** The parts that stand where passwords do. */
   static List<String> credentials(String value) {
-    return CREDENTIAL
-        .matcher(value)
-        .results()
-        .map(found -> Objects.requireNonNull(found.group(1)))
+    return CREDENTIALS.stream()
+        .flatMap(place -> place.matcher(value).results())
+        .flatMap(found -> IntStream.rangeClosed(1, found.groupCount()).mapToObj(found::group))
+        .filter(Objects::nonNull)
         .toList();
   }
 

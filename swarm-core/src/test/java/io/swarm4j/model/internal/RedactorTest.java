@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RedactorTest {
 
@@ -95,6 +96,37 @@ class RedactorTest {
 
     assertThat(Redactor.of(spec).redact(text).contains("(hidden")).isEqualTo(hidden);
     assertThat(Redactor.of(inTest).redact(text).contains("(hidden")).isEqualTo(hiddenInTests);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "postgres://ann:swordfish@db/payments",
+        "jdbc:postgresql://db/payments?user=ann&password=swordfish",
+        "redis://:swordfish@db",
+        "ann:swordfish@tcp(db)/payments",
+        "sqlplus ann/swordfish@payments",
+        "migrate payments --password swordfish",
+        "migrate payments -password swordfish",
+        "migrate payments --password 'my swordfish'",
+        "user=ann password=swordfish dbname=payments",
+        "{\"password\": \"swordfish\", \"db\": \"payments\"}",
+        "mysql -pswordfish payments",
+        "redis-cli -a swordfish get payments",
+        "mkdir -p /payments && sshpass -p swordfish true",
+        "curl -u ann:swordfish db/payments",
+        "CREATE USER payments PASSWORD 'swordfish'",
+        "CREATE USER payments IDENTIFIED BY 'swordfish'"
+      })
+  void aPasswordThatIsAWordIsHiddenByItsPlace(String value) {
+    ContainerSpec app = ContainerSpec.of("app");
+    for (ContainerSpec container :
+        List.of(app.withEnv(Map.of("DB", value)), app.withCommand(List.of("sh", "-c", value)))) {
+      assertThat(
+              Redactor.ofTaskErrors(spec(container))
+                  .redact("swordfish is wrong, and table payments_2024 is missing"))
+          .matches("\\(hidden: .*\\) is wrong, and table payments_2024 is missing");
+    }
   }
 
   @Test
