@@ -34,13 +34,13 @@ final class KnownPorts {
   /** A name without a port, where it can only be that of a host. */
   private static final Pattern HOST =
       Pattern.compile(
-          "(://(?:[^\\s/]*@)?+|(?<![\\w-])(?:-h +|--host[ =]|host=|nc(?: +-\\w+)* +)[\"']?|/dev/tcp/)("
+          "(://(?:[^\\s/]*@)?+|(?<![\\w-])(?:-h +|--host[ =]|host=|(?:nc(?: +-\\w+)*|(?:--)?(?i:replicaof|slaveof)) +)[\"']?|/dev/tcp/)("
               + NAME
               + ")(?![:@])");
 
   /** The variables and options whose whole value is a host. */
   private static final Pattern BEFORE_HOST =
-      Pattern.compile("-h|--host|\\w*HOST|\\w+_(HOSTNAME|SERVER|ADDR)");
+      Pattern.compile("-h|--host|(--)?(?i:replicaof|slaveof)|\\w*HOST|\\w+_(HOSTNAME|SERVER|ADDR)");
 
   private static final Pattern LOCALHOST =
       Pattern.compile("(?<![\\w.-])(localhost|127\\.0\\.0\\.1|0\\.0\\.0\\.0)(?![\\w.-])");
@@ -136,7 +136,7 @@ final class KnownPorts {
   private String reached(MatchResult found, boolean beside) {
     int port = found.group(1) == null ? 0 : Integer.parseInt(found.group(2));
     List<Ip> addresses = List.of();
-    if (port >= 1 && port <= HIGHEST) {
+    if (port >= 1 && port <= HIGHEST && !isImage(found.group())) {
       boolean local = found.group(1).equals("localhost") || found.group(1).equals("127.0.0.1");
       if (!local) {
         addresses = addresses(found.group(1));
@@ -148,6 +148,12 @@ final class KnownPorts {
       return Matcher.quoteReplacement(found.group());
     }
     return (shared == null ? addresses.get(0) : "127.0.0.1") + ":" + onMachine(addresses, port);
+  }
+
+  /** Such as {@code postgres:16}, in a service of that name. */
+  private boolean isImage(String text) {
+    String image = context.service().task().container().image();
+    return image.substring(image.lastIndexOf('/') + 1).matches(Pattern.quote(text) + "(\\D.*)?");
   }
 
   private String address(String host) {

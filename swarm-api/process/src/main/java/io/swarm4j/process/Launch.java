@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,8 @@ final class Launch {
   private final TaskExtension extension;
   private final KnownPorts ports;
   private final Map<String, String> env;
+  private final MountedTexts ownTexts;
+  private final MountedTexts besideTexts;
 
   /** The variables as placeholders stand for them. */
   private final Map<String, String> placeholders = new LinkedHashMap<>();
@@ -62,6 +66,8 @@ final class Launch {
     this.ports = new KnownPorts(context, image, extension != TaskExtension.NONE);
     this.extension = extension;
     this.env = environment();
+    this.ownTexts = mountedTexts(false);
+    this.besideTexts = mountedTexts(true);
   }
 
   private ContainerSpec spec() {
@@ -115,16 +121,38 @@ final class Launch {
    * @param beside whether it is for a further command, such as a health check
    */
   private String mapped(String before, String text, boolean beside) {
-    String local = text.replace(FileTarget.SECRETS, folder.secrets() + "/");
+    String local = withSecrets(text);
     boolean translated = beside || !extension.hasOwnNetwork();
     return extension.expand(
         translated ? ports.translate(before, local, beside) : local, placeholders);
   }
 
   private List<String> mapped(List<String> words, boolean beside) {
+    boolean copies =
+        extension != TaskExtension.NONE
+            && ComposeProject.includes(context.service())
+            && (beside || !extension.hasOwnNetwork());
+    MountedTexts texts = beside ? besideTexts : ownTexts;
     return IntStream.range(0, words.size())
         .mapToObj(i -> mapped(i == 0 ? "" : words.get(i - 1), words.get(i), beside))
+        .map(word -> copies ? texts.withCopies(word) : word)
         .toList();
+  }
+
+  /** In a script, {@code ${port}} is a variable and no placeholder. */
+  private MountedTexts mountedTexts(boolean beside) {
+    return new MountedTexts(
+        spec().mounts(),
+        folder,
+        workingDir(),
+        text ->
+            Stream.of(ports.translate("", withSecrets(text), beside).split("(?<=\\$)(?=\\{)", -1))
+                .map(part -> extension.expand(part, placeholders))
+                .collect(Collectors.joining()));
+  }
+
+  private String withSecrets(String text) {
+    return text.replace(FileTarget.SECRETS, folder.secrets() + "/");
   }
 
   /** Where the task listens on this machine when it listens on a port. */

@@ -26,6 +26,7 @@ import io.swarm4j.model.HealthCheck.Probe;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Reason;
 import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.internal.ComposeProject;
 import io.swarm4j.process.internal.TaskExtension;
 import io.swarm4j.time.Loop;
 import java.io.IOException;
@@ -60,6 +61,9 @@ final class ProcessContainer extends SteppedContainer {
   private static final long LAST_SAMPLE_MILLIS = 2_000;
   private static final long FENCED_SAMPLE_MILLIS = 20; // its successor counts on its end
   private static final int MAX_POLLS = 400;
+
+  private static final Duration FIRST_PORT_INTERVAL = Duration.ofMillis(50);
+  private static final Duration MAX_PORT_INTERVAL = Duration.ofSeconds(2);
 
   private final TaskContext context;
   private final ProcessRuntime runtime;
@@ -292,11 +296,41 @@ final class ProcessContainer extends SteppedContainer {
 
   @Override
   public void onPort(Consumer<Integer> listener) {
-    extension.onPort(
+    Consumer<Integer> opened =
         port -> {
           openedPorts.add(port);
           listener.accept(port);
-        });
+        };
+    extension.onPort(opened);
+    if (findsPorts()) {
+      findPorts(opened, FIRST_PORT_INTERVAL);
+    }
+  }
+
+  /** A file for Compose need not declare ports, and a command does not tell them. */
+  private boolean findsPorts() {
+    return ComposeProject.includes(context.service())
+        && !extension.hasOwnNetwork()
+        && TaskAddresses.sharedBy(context) == null
+        && !TaskAddresses.first(context).getHostAddress().equals("127.0.0.1");
+  }
+
+  /** Looks, ever more rarely, until the task listens. On the loop. */
+  private void findPorts(Consumer<Integer> opened, Duration pause) {
+    if (!isRunning()) {
+      return;
+    }
+    Duration next = pause.compareTo(MAX_PORT_INTERVAL) < 0 ? pause.plus(pause.dividedBy(4)) : pause;
+    var unused =
+        work.call(() -> ListeningSockets.portsAt(TaskAddresses.first(context)))
+            .thenAcceptAsync(
+                ports -> {
+                  ports.forEach(opened);
+                  if (ports.isEmpty()) {
+                    loop().schedule(pause, () -> findPorts(opened, next));
+                  }
+                },
+                loop());
   }
 
   @Override
@@ -308,6 +342,9 @@ final class ProcessContainer extends SteppedContainer {
   public List<Integer> awaitedPorts() {
     TreeSet<Integer> ports = new TreeSet<>(Objects.requireNonNull(image).ports());
     ports.addAll(spec().exposedPorts());
+    if (findsPorts()) {
+      ports.addAll(openedPorts);
+    }
     for (PortSpec port : context.service().endpoint().ports()) {
       if (port.protocol() == PortSpec.Protocol.TCP) {
         ports.add(port.target());

@@ -93,6 +93,26 @@ public final class ListeningSockets {
         InetAddress.getByAddress(bytes.array()), Integer.parseInt(cell.substring(colon + 1), 16));
   }
 
+  /** The ports on which sockets listen at exactly this address. Blocks. */
+  public static Set<Integer> portsAt(InetAddress address) {
+    Set<Integer> ports = new HashSet<>();
+    for (Path table : TABLES) {
+      try {
+        for (String row : Files.readAllLines(table, StandardCharsets.US_ASCII)) {
+          String[] cells = row.strip().split(" +", 5);
+          InetSocketAddress local =
+              cells.length > 3 && cells[3].equals(LISTEN) ? parse(cells[1]) : null;
+          if (local != null && local.getAddress().equals(address)) {
+            ports.add(local.getPort());
+          }
+        }
+      } catch (IOException absent) {
+        // not Linux, or no IPv6
+      }
+    }
+    return ports;
+  }
+
   /** Where those of some sockets lead that were not accepted by one of them. Blocks. */
   public static Set<InetSocketAddress> calledBy(Set<String> inodes) {
     Set<Integer> listening = new HashSet<>();

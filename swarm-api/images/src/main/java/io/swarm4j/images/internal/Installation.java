@@ -89,10 +89,14 @@ final class Installation {
    * A shell script of this package, whose first two arguments are a program and a text. The script
    * is an argument itself, so the target of a mount is replaced where it begins a word there.
    */
-  static Program script(String name, Path program, String text) {
+  static Program script(String name, Path program, String text, String... more) {
     try (InputStream source = Installation.class.getResourceAsStream(name)) {
       String script = new String(Objects.requireNonNull(source, name).readAllBytes(), UTF_8);
-      return Program.command("/bin/sh", "-c", script, name, program.toString(), text);
+      return Program.command(
+          Stream.concat(
+                  Stream.of("/bin/sh", "-c", script, name, program.toString(), text),
+                  Stream.of(more))
+              .toArray(String[]::new));
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }

@@ -30,10 +30,12 @@ public final class RedisStandIn implements StandIn {
       String sentence =
           Installation.announce(
               product + "-server", Installation.versionOf(binary), repository, tag);
-      Program server = Installation.script("redis.sh", binary, sentence).withPorts(PORT);
+      Program entrypoint = Installation.script("redis.sh", binary, sentence).withPorts(PORT);
+      Program server =
+          Installation.script("redis.sh", binary, sentence, "redis-server").withPorts(PORT);
       Program client =
           Installation.script("redis-client.sh", binary.resolveSibling(product + "-cli"), "");
-      Program image = server;
+      Program image = entrypoint.withCommand("docker-entrypoint.sh", entrypoint);
       for (String name : products) {
         image = image.withCommand(name + "-server", server).withCommand(name + "-cli", client);
       }

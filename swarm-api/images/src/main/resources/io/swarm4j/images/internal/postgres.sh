@@ -1,11 +1,18 @@
-# Runs PostgreSQL as its image does. Arguments: the program, the first line of the log, options of the server.
+# Runs PostgreSQL as its image does. Arguments: the program, the first line of the log, then options of the server, or a command.
 set -eu
 bin=${1%/*}
-echo "$2"
+sentence=$2
 shift 2
-[ "${1:-}" != postgres ] || shift
+case ${1:--} in
+  -*) ;;
+  postgres) shift ;;
+  *) exec "$@" ;;
+esac
+echo "$sentence"
 PATH=$bin:$PATH
-export PGPORT="${PGPORT:-$PORT}"
+port=5432
+case $SWARM_TASK_ADDRESS in *.0.0.1) port=${PORT:-$port} ;; esac # where tasks share an address
+export PGPORT="${PGPORT:-$port}"
 
 fail() {
   echo "$1" >&2
@@ -58,6 +65,14 @@ fi
 sql() { psql -v ON_ERROR_STOP=1 --no-password --no-psqlrc --username "$POSTGRES_USER" "$@"; }
 
 run_script() {
+  # A script may name its neighbours by their path in the image.
+  neighbours='[/]docker-entrypoint-initdb[.]d'
+  case $1 in *.sh | *.sql)
+    if grep -q "$neighbours" "$1"; then
+      sed "s|$neighbours|$SWARM_ROOT_DIR&|g" "$1" > "$TMPDIR/init/${1##*/}"
+      set -- "$TMPDIR/init/${1##*/}"
+    fi
+  esac
   case $1 in
     *.sh) if [ -x "$1" ]; then "$1"; else "$(command -v bash || command -v sh)" -e "$1"; fi ;;
     *.sql) sql --dbname "$POSTGRES_DB" -f "$1" ;;

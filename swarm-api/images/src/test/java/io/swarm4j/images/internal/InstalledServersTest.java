@@ -150,6 +150,70 @@ class InstalledServersTest {
     assertThat(exec("cache", "redis-cli", "-h", "other", "dbsize").output()).isEqualTo("1\n");
   }
 
+  @Test
+  void scriptsFindTheirNeighboursAndAServerOnAnotherPort() throws IOException {
+    write("init/1.sql", "\\i /docker-entrypoint-initdb.d/parts/table.sql\n");
+    write("init/parts/table.sql", "CREATE TABLE goods (name text);");
+    write("db/tea.sql", "INSERT INTO goods VALUES ('tea');");
+    write("db/salt.sql", "INSERT INTO goods VALUES ('salt');");
+    write(
+        "db/migrate.sh",
+        """
+        #!/bin/sh -e
+        port=5433
+        until psql -h postgres -p ${port} -U clerk shop -f /db/tea.sql; do sleep 0.1; done
+        psql "postgres://clerk:${PGPASSWORD}@postgres:5433/shop" -f "$(dirname "$0")/salt.sql"
+        """);
+    assertThat(folder.resolve("db/migrate.sh").toFile().setExecutable(true)).isTrue();
+
+    up(
+        """
+        services:
+          postgres:
+            image: postgres:16
+            environment: {POSTGRES_USER: clerk, POSTGRES_DB: shop, POSTGRES_PASSWORD: example, PGPORT: 5433}
+            volumes: [./init:/docker-entrypoint-initdb.d]
+          migration:
+            image: postgres:16
+            command: /db/migrate.sh
+            environment: {PGPASSWORD: example}
+            volumes: [./db:/db]
+          app:
+            image: postgres:16
+            entrypoint: sleep 1000
+            depends_on: {migration: {condition: service_completed_successfully}}
+        """);
+
+    assertThat(exec("postgres", "psql", "-AtU", "clerk", "shop", "-c", "TABLE goods").output())
+        .isEqualTo("tea\nsalt\n");
+    try (Logs logs = swarm.services().logs("shop_postgres", LogQuery.ALL)) {
+      assertThat(logs.stream().map(LogEntry::text))
+          .anyMatch(line -> line.contains("stands in for postgres:16"));
+    }
+  }
+
+  @Test
+  void replicasOfRedisFindTheirPrimaryByName() throws IOException {
+    write("replica.conf", "replicaof primary 6379\ndir /data\n");
+    up(
+        """
+        x-replica: &replica
+          image: redis:7
+          healthcheck: {test: "redis-cli -h localhost info | grep master_link_status:up"}
+        services:
+          primary:
+            image: redis:7
+            command: sh -c 'redis-server --repl-diskless-sync-delay 0'
+          option: {<<: *replica, command: redis-server --replicaof primary 6379, environment: {PORT: 3000}}
+          shell: {<<: *replica, command: sh -c 'redis-server --slaveof primary 6379'}
+          file: {<<: *replica, command: /etc/redis.conf, volumes: [./replica.conf:/etc/redis.conf, /data]}
+        """);
+
+    assertThat(exec("primary", "redis-cli", "info").output()).contains("connected_slaves:3");
+    assertThat(exec("file", "redis-cli", "-h", "option", "-p", "6379", "ping").output())
+        .isEqualTo("PONG\n");
+  }
+
   private void write(String name, String text) throws IOException {
     Files.createDirectories(folder.resolve(name).getParent());
     Files.writeString(folder.resolve(name), text);
