@@ -8,10 +8,14 @@ import io.swarm4j.Faults;
 import io.swarm4j.Program;
 import io.swarm4j.StandIn;
 import io.swarm4j.Swarm;
+import io.swarm4j.compose.ComposeFile;
+import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.compose.Stack;
 import io.swarm4j.junit.SwarmTest.Image;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskHealth;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.model.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -54,6 +58,9 @@ class ComposeProjectTest {
   public static final class Stores implements StandIn {
     @Override
     public Optional<Program> programFor(String repository, String tag) {
+      if (repository.equals("example/absent")) {
+        throw new UnavailableException("it is not installed: run `apt install absent`");
+      }
       Program ask = Program.main(Ask.class).withJvmOptions("-Xmx32m", "-XX:TieredStopAtLevel=1");
       return repository.equals("example/store")
           ? Optional.of(
@@ -143,6 +150,20 @@ class ComposeProjectTest {
     swarm.services().awaitConverged("shop_app", LIMIT);
 
     assertThat(askApp()).contains("|hello|run|");
+  }
+
+  @Test
+  void aMissingProgramSaysHowToGetItAlthoughAHealthCheckNamesItsClient() {
+    Stack stack =
+        ComposeFile.read(
+            "compose.yml",
+            "services: {db: {image: example/absent, healthcheck: {test: absent-cli ping}}}",
+            ComposeOptions.builder("s").meaning(ComposeOptions.Meaning.COMPOSE).build());
+    try (Swarm swarm = Swarm.builder().standIns(stack).start()) {
+      swarm.stacks().deploy(stack);
+
+      assertThat(swarm.stacks().await("s", LIMIT).toString()).contains("apt install absent");
+    }
   }
 
   @Test

@@ -141,7 +141,7 @@ public final class ProcessRuntime implements Runtime {
   @Override
   public List<Fault> unanswerable(ContainerSpec spec) {
     ProcessImages.Entry image = images.find(spec.image());
-    return image == null
+    return image == null || (extension != null && extension.isMissing(spec.image()))
         ? List.of()
         : new ProbeCommandCheck(
                 spec,

@@ -29,6 +29,11 @@ public interface ProcessExtension extends AutoCloseable {
     return Set.of();
   }
 
+  /** Whether an image lacks its program, which its tasks then say, and so its commands, too. */
+  default boolean isMissing(String image) {
+    return false;
+  }
+
   /** The runtime has ended all its tasks. */
   @Override
   void close();

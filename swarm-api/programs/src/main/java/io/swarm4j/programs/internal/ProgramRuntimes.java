@@ -167,6 +167,12 @@ final class ProgramRuntimes implements ProgramImages.Runtimes {
     }
 
     @Override
+    public boolean isMissing(String image) {
+      ProgramSpec program = programs.get(ImageNames.normalized(image));
+      return program != null && program.missing() != null;
+    }
+
+    @Override
     public void close() {
       host.guard().close();
       host.shortPaths().close();
