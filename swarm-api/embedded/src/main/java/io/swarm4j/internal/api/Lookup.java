@@ -56,10 +56,15 @@ final class Lookup {
   /** The task in a slot such as {@code web.2}, also within a stack; null if the key names none. */
   static @Nullable Task taskInSlot(State state, String key) {
     int dot = key.indexOf('.');
-    if (dot < 0) {
+    if (dot < 0 || state.serviceNamed(key) != null) {
       return null;
     }
-    String name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
+    String name;
+    try {
+      name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
+    } catch (NotFoundException noService) {
+      return null; // the caller's error quotes the whole key
+    }
     Task task = taskNamed(state, name);
     if (task == null) {
       throw NotFoundException.of("slot", key);
