@@ -1,6 +1,5 @@
 package io.swarm4j.engine.internal.routes;
 
-
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.ScopePolicy;
