@@ -68,8 +68,15 @@ final class QuotasAreKept implements Invariant {
   @Override
   public void check(State state, Consumer<String> breach) {}
 
-  /** The tasks that wait for a quota although they would fit without any allowance. */
+  /**
+   * The tasks that wait for a quota although they would fit without any allowance. A task that has
+   * ended in the last commit keeps its share for its successor until the next.
+   */
   static List<Task> waitingNeedlessly(State state, String scope) {
+    if (state.in(scope).tasks().stream()
+        .anyMatch(task -> task.state().isTerminal() && task.meta().version() == state.revision())) {
+      return List.of();
+    }
     return state.in(scope).tasks().stream()
         .filter(task -> task.isDesiredAlive() && TaskWaits.isForQuota(task))
         .filter(

@@ -54,6 +54,8 @@ final class TenantsStory extends Story {
       plan.at(at, "check who waits", TenantsStory::checkWaits);
     }
     plan.at(at.plusSeconds(10), "lift the quotas", TenantsStory::liftQuotas);
+    // An earlier change of a quota may have waited for a leader until after that.
+    plan.at(at.plusSeconds(120), "lift the quotas again", TenantsStory::liftQuotas);
   }
 
   /** Asks until it is done, because a request can be lost with a leader. */
