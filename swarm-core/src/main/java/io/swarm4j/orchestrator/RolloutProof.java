@@ -26,14 +26,19 @@ final class RolloutProof {
         .anyMatch(task -> !OutdatedTasks.isOutdated(state, service, task));
   }
 
-  /** Whether a task is of an earlier spec than the roll-out, and has failed or got a successor. */
+  /**
+   * Whether a task is of an earlier spec than the roll-out, and is being removed, has failed or got
+   * a successor.
+   */
   private static boolean isPast(State state, Service service, Task task) {
-    return service.updateStatus() != null
-        && task.state().isTerminal()
-        && task.specVersion() < service.specVersion()
-        && ((task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task))
-            || state.tasksIn(task.serviceId(), task.slot()).stream()
-                .anyMatch(other -> other.generation() > task.generation()));
+    if (service.updateStatus() == null || task.specVersion() >= service.specVersion()) {
+      return false;
+    } else if (!task.state().isTerminal()) {
+      return !task.isDesiredAlive();
+    }
+    return ((task.state() == TaskState.FAILED && !TaskEnds.isWithItsNode(task))
+        || state.tasksIn(task.serviceId(), task.slot()).stream()
+            .anyMatch(other -> other.generation() > task.generation()));
   }
 
   /** Whether a task of the current spec is to run, or has failed to. */

@@ -81,6 +81,7 @@ class StoriesTest {
     "releases, 422, a follower took a run that it had not heard of for that of a release",
     "releases, 659, a new leader forgot a waiting task that a slow clock made look old",
     "cluster, 929, a connection of a lost disk's node reached its successor",
+    "tenants, 12710, a task that was being removed completed a rollback",
     "role-changes, 147, a manager was let in after it had been taken out",
     "role-changes, 754, a manager that was wanted again was left out of the group"
   })
