@@ -92,9 +92,10 @@ public final class KafkaEntrypoint {
     Class.forName(mainClass).getMethod("main", String[].class).invoke(null, (Object) args);
   }
 
-  @SuppressWarnings("SystemExitOutsideMain")
+  /** Without a stack trace, so that the cause is among the task's last lines. */
   private static void fail(String cause) {
-    System.err.println(cause);
-    System.exit(1);
+    IllegalStateException failure = new IllegalStateException(cause);
+    failure.setStackTrace(new StackTraceElement[0]);
+    throw failure;
   }
 }
