@@ -33,7 +33,7 @@ class PaymentsTest {
   @Test
   void aLeaderThatIsCutOffLosesWhatItAloneHasAcknowledged(Swarm swarm, Faults faults)
       throws Exception {
-    app = swarm.services().uri("payments_app", 8080);
+    app = swarm.services().uri("app", 8080);
     awaitAnswer("/pay/safely?first", "booked"::equals);
     awaitAnswer("/pay/quickly?second", "booked"::equals);
     awaitAnswer("/in-sync", "3"::equals);
