@@ -1,11 +1,15 @@
 package io.swarm4j.examples.bench;
 
+import io.swarm4j.Shard;
+import io.swarm4j.Swarm;
+import io.swarm4j.Workers;
 import io.swarm4j.store.View;
+import java.time.Duration;
 import java.util.List;
 
 /**
  * Heap that a running task takes in the store, with all indexes, at a million tasks over 10,000
- * nodes.
+ * nodes; and heap that a shard takes in manager and agent together, without its thread's stack.
  */
 final class HeapBench {
   private HeapBench() {}
@@ -25,7 +29,22 @@ final class HeapBench {
             new double[] {perTask},
             false,
             500,
-            "SwarmKit 15,000 bytes"));
+            "SwarmKit 15,000 bytes"),
+        shard(extent.of(1_000, 20)));
+  }
+
+  private static Measurement shard(int count) {
+    long few = withShards(1);
+    double perShard = (withShards(count + 1) - few) / (double) count;
+    return new Measurement("heap: per shard", "bytes", new double[] {perShard}, false, 10_000, "");
+  }
+
+  private static long withShards(int count) {
+    Workers workers = Workers.builder().sharded("part", count, Shard::awaitEnd).build();
+    try (Swarm swarm = Swarm.builder().declare(workers).start()) {
+      Waits.converged(swarm.services().await("part", Duration.ofMinutes(2), Duration.ZERO));
+      return used();
+    }
   }
 
   private static long used() {

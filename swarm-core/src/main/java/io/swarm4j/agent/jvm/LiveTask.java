@@ -22,7 +22,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,14 +62,11 @@ final class LiveTask implements JvmTask {
 
   private final TaskContext context;
   private final List<String> args;
-  private final TaskLog log;
   private final BooleanSupplier held;
   private final Executor work;
   private final Consumer<String> lingering;
   private final Consumer<Exit> ended;
-  private final TaskInput input = new TaskInput();
-  private final PrintStream out;
-  private final PrintStream err;
+  private final TaskStdio stdio;
 
   private final Object lock = new Object();
   private final Map<String, BooleanSupplier> checks = new LinkedHashMap<>();
@@ -118,17 +114,11 @@ final class LiveTask implements JvmTask {
     this.threads = threads;
     this.teardown = new Teardown(context.name(), time, threads, belongings);
     this.args = args;
-    this.log = log;
+    this.stdio = new TaskStdio(log);
     this.held = held;
     this.work = work;
     this.lingering = lingering;
     this.ended = ended;
-    this.out = print(Stream.STDOUT);
-    this.err = print(Stream.STDERR);
-  }
-
-  private PrintStream print(Stream stream) {
-    return new PrintStream(log.writer(stream), true, StandardCharsets.UTF_8);
   }
 
   /**
@@ -155,7 +145,7 @@ final class LiveTask implements JvmTask {
       if (isEnding()) {
         return new Exit(TERMINATED, false, "");
       }
-      failure.printStackTrace(err);
+      failure.printStackTrace(err());
       return new Exit(1, false, failure.toString());
     }
   }
@@ -177,7 +167,7 @@ final class LiveTask implements JvmTask {
 
   private void tearDown(Exit exit) {
     try {
-      input.close();
+      stdio.closeInput();
       teardown.run(this::lingers);
       end(exit);
     } catch (InterruptedException runtimeClosed) {
@@ -199,9 +189,7 @@ final class LiveTask implements JvmTask {
     }
     listeners.serving().complete(null);
     listeners.end();
-    out.close();
-    err.close();
-    log.end();
+    stdio.closeOutput();
     ended.accept(exit);
   }
 
@@ -241,7 +229,7 @@ final class LiveTask implements JvmTask {
     } catch (ExitSignal asked) {
       LOG.debug("a stop hook of task={} ended the task", name());
     } catch (RuntimeException | Error fault) {
-      fault.printStackTrace(err);
+      fault.printStackTrace(err());
     }
   }
 
@@ -398,23 +386,23 @@ final class LiveTask implements JvmTask {
 
   /** Where those who attach write. */
   TaskInput input() {
-    return input;
+    return stdio.input();
   }
 
   @Override
   public InputStream in() {
     boolean open = context.service().task().container().openStdin();
-    return open ? input.stream() : InputStream.nullInputStream();
+    return open ? stdio.input().stream() : InputStream.nullInputStream();
   }
 
   @Override
   public PrintStream out() {
-    return out;
+    return stdio.output(Stream.STDOUT);
   }
 
   @Override
   public PrintStream err() {
-    return err;
+    return stdio.output(Stream.STDERR);
   }
 
   @Override
@@ -558,7 +546,7 @@ final class LiveTask implements JvmTask {
       LOG.debug("a thread of task={} left its code, because the task ends", name());
     } catch (Throwable failure) {
       if (!isEnding()) {
-        failure.printStackTrace(err);
+        failure.printStackTrace(err());
       }
     }
   }
