@@ -56,12 +56,13 @@ public final class HostFacts {
   }
 
   private static long memory() {
-    try (var lines = Files.lines(Path.of("/proc/meminfo"))) {
-      return lines
-          .filter(line -> line.startsWith("MemTotal:"))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-          .findFirst()
-          .orElseGet(java.lang.Runtime.getRuntime()::maxMemory);
+    try {
+      for (String line : Files.readAllLines(Path.of("/proc/meminfo"))) {
+        if (line.startsWith("MemTotal:")) {
+          return Long.parseLong(line.replaceAll("\\D", "")) << 10;
+        }
+      }
+      return java.lang.Runtime.getRuntime().maxMemory();
     } catch (IOException notLinux) {
       return java.lang.Runtime.getRuntime().maxMemory();
     }

@@ -55,6 +55,9 @@ public record NetworkSpec(
 
   /** In the order of their addresses, a subnet can only overlap the last one that did not. */
   private static void checkDisjoint(List<Subnet> subnets, Check check) {
+    if (subnets.size() < 2) {
+      return;
+    }
     Comparator<Subnet> byAddress =
         Comparator.comparing((Subnet subnet) -> subnet.address().isV4())
             .thenComparing(Subnet::first)

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class FeatureGate {
-  private static final RecordCodec CODEC = RecordCodec.create();
+  /** Made at first use: only a swarm below the latest level needs it. */
+  private static final class Older {
+    private static final RecordCodec CODEC = RecordCodec.create();
+  }
 
   private FeatureGate() {}
 
@@ -42,7 +45,7 @@ public final class FeatureGate {
   @SuppressWarnings("unchecked") // an older form of an object has the same type
   private static <T extends StoreObject> T older(
       T object, @Nullable StoreObject before, int level) {
-    T form = (T) CODEC.atLevel(StoreObject.class, object, before, level);
+    T form = (T) Older.CODEC.atLevel(StoreObject.class, object, before, level);
     return form instanceof Cluster cluster && cluster.featureLevel() < level
         ? (T) cluster.withFeatureLevel(level)
         : form;

@@ -116,6 +116,9 @@ final class ClusterModel {
         default -> taskChanged(null, task, state);
       }
     }
+    if (waiting.isEmpty() && bound.isEmpty() && failed.isEmpty()) {
+      return;
+    }
     bound.sort(OLDEST_FIRST.thenComparing(Task::serviceId));
     bound.forEach(task -> taskChanged(null, task, state));
     loadWaiting(waiting, state);

@@ -48,8 +48,11 @@ final class NamePlane implements AutoCloseable {
   private final Chance chance;
   private final Discovery discovery;
   private final Predicate<Ip> held;
-  private final AddressHolders holders = new AddressHolders();
   private final Set<InetSocketAddress> refused = new HashSet<>();
+
+  /** Kept from when the server starts. */
+  private @Nullable AddressHolders holders;
+
   private View view = View.EMPTY;
   private Duration retry = FIRST_RETRY;
   private boolean retrying;
@@ -72,12 +75,16 @@ final class NamePlane implements AutoCloseable {
   }
 
   void reset(View state) {
-    holders.reset(state);
+    if (holders != null) {
+      holders.reset(state);
+    }
     listen(state);
   }
 
   void follow(Commit commit) {
-    holders.apply(commit.changes());
+    if (holders != null) {
+      holders.apply(commit.changes());
+    }
     for (Change change : commit.changes()) {
       if (change.latest() instanceof Network) {
         listen(commit.after());
@@ -136,6 +143,8 @@ final class NamePlane implements AutoCloseable {
     }
     DnsServer listening = server;
     if (listening == null) {
+      holders = new AddressHolders();
+      holders.reset(state);
       listening =
           DnsServer.builder(name, discovery, holders, chance)
               .upstreams(ResolvConf::nameServers)

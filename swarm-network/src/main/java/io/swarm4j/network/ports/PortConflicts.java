@@ -12,13 +12,12 @@ import io.swarm4j.orchestrator.ServiceWrites;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -128,14 +127,15 @@ public final class PortConflicts {
       @Nullable ServiceId self,
       Function<Service, @Nullable ServiceSpec> changed) {
     List<PortSpec> ports = spec.endpoint().ports();
-    if (ports.stream().allMatch(port -> port.published() == 0)) {
+    Map<Integer, List<Integer>> byNumber = new HashMap<>();
+    for (int i = 0; i < ports.size(); i++) {
+      if (ports.get(i).published() != 0) {
+        byNumber.computeIfAbsent(ports.get(i).published(), port -> new ArrayList<>()).add(i);
+      }
+    }
+    if (byNumber.isEmpty()) {
       return List.of();
     }
-    Map<Integer, List<Integer>> byNumber =
-        IntStream.range(0, ports.size())
-            .filter(i -> ports.get(i).published() != 0)
-            .boxed()
-            .collect(Collectors.groupingBy(i -> ports.get(i).published()));
     List<Conflict> found = new ArrayList<>();
     Set<Integer> done = new HashSet<>();
     for (Service other : Confinement.publishers(state, byNumber.keySet())) {

@@ -3,6 +3,7 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.internal.LabelWarnings;
 import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Network;
+import io.swarm4j.model.NetworkAttachmentSpec;
 import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription.Plugin;
 import io.swarm4j.model.ServiceSpec;
@@ -11,7 +12,6 @@ import io.swarm4j.store.Confinement;
 import io.swarm4j.store.State;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +31,13 @@ public final class ReferenceWarnings {
 
   /** What the author of a new service should know of what it refers to. */
   public static List<String> of(State state, ServiceSpec spec) {
-    List<String> warnings = new ArrayList<>(networks(state, spec));
+    List<String> warnings = new ArrayList<>();
+    for (NetworkAttachmentSpec wish : spec.task().networks()) {
+      Network network = NetworkLookup.find(state, wish.network());
+      if (network != null && state.network(network.id()) == null && isOnNoNode(state, network)) {
+        warnings.add(warning(spec.name(), network.name()));
+      }
+    }
     warnings.addAll(
         spec.task()
             .placement()
@@ -46,16 +52,8 @@ public final class ReferenceWarnings {
     return warnings;
   }
 
-  private static List<String> networks(State state, ServiceSpec spec) {
-    return spec.task().networks().stream()
-        .map(wish -> NetworkLookup.find(state, wish.network()))
-        .filter(Objects::nonNull)
-        .filter(network -> state.network(network.id()) == null)
-        .filter(
-            network ->
-                Confinement.whole(state).nodes().stream().noneMatch(node -> has(node, network)))
-        .map(network -> warning(spec.name(), network.name()))
-        .toList();
+  private static boolean isOnNoNode(State state, Network network) {
+    return Confinement.whole(state).nodes().stream().noneMatch(node -> has(node, network));
   }
 
   private static boolean has(Node node, Network network) {

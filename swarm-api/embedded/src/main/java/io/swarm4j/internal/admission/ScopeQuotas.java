@@ -16,12 +16,12 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,18 +46,19 @@ final class ScopeQuotas {
    * @param whole all scopes, with or without the changes
    */
   static void check(State whole, List<Change> changes) {
-    changes.stream()
-        .filter(change -> !(change.latest() instanceof StoredRecord)) // see RecordLimits
-        .collect(
-            Collectors.groupingBy(
-                change -> change.latest().scope(), LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (name, own) -> {
-              Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
-              if (scope != null && !scope.quota().limits().isEmpty()) {
-                new ScopeQuotas(whole, scope, own).check();
-              }
-            });
+    Map<String, List<Change>> byScope = new LinkedHashMap<>();
+    for (Change change : changes) {
+      StoreObject object = change.latest();
+      if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) { // see RecordLimits
+        byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
+      }
+    }
+    for (Map.Entry<String, List<Change>> own : byScope.entrySet()) {
+      Scope scope = whole.scopeNamed(own.getKey());
+      if (scope != null && !scope.quota().limits().isEmpty()) {
+        new ScopeQuotas(whole, scope, own.getValue()).check();
+      }
+    }
   }
 
   private void check() {

@@ -58,7 +58,10 @@ public final class Receipts implements Reconciler {
   public void begin(Control leader, Transaction tx) {
     control = leader;
     List<String> scopes = new ArrayList<>(List.of(""));
-    tx.scopes().stream().map(Scope::name).sorted().forEach(scopes::add);
+    for (Scope scope : tx.scopes()) {
+      scopes.add(scope.name());
+    }
+    Collections.sort(scopes);
     for (String scope : scopes) {
       for (String kind : List.of(OF_REQUESTS, OF_WRITES)) {
         tx.in(scope).records(kind).stream()

@@ -76,7 +76,23 @@ public final class DeclaredServices implements Reconciler {
   @Override
   public void begin(Control newControl, Transaction tx) {
     control = newControl;
-    check(tx);
+    if (isUsedIn(tx)) {
+      check(tx);
+    }
+  }
+
+  private static boolean isUsedIn(State state) {
+    for (Node node : state.nodes()) {
+      if (!node.description().declared().isEmpty()) {
+        return true;
+      }
+    }
+    for (Service service : state.in(Scope.DEFAULT).services()) {
+      if (WorkerLabels.isWorker(service.spec())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
