@@ -30,8 +30,10 @@ final class FirstTaskBench {
   static List<Measurement> run(Extent extent) {
     double[] plain = new double[extent.samples()];
     double[] archived = new double[extent.samples()];
+    List<String> loaded;
     try (BenchFolder folder = BenchFolder.make()) {
       String classPath = classPath(folder.path());
+      loaded = loadedClasses(classPath);
       Path archive = folder.path().resolve("classes.jsa");
       milliseconds(classPath, "-XX:ArchiveClassesAtExit=" + archive);
       for (int i = 0; i < extent.samples(); i++) {
@@ -43,14 +45,34 @@ final class FirstTaskBench {
         new Measurement(
             "start: first task of a new JVM", "CPU ms", plain, false, Measurement.NO_TARGET, ""),
         new Measurement(
-            "start: with a class archive", "CPU ms", archived, false, Measurement.NO_TARGET, ""));
+            "start: with a class archive", "CPU ms", archived, false, Measurement.NO_TARGET, ""),
+        count("start: classes from jars", loaded, "source: file:"),
+        count("start: lambdas linked", loaded, "$$Lambda"),
+        count("start: method handle forms made", loaded, "source: __JVM_LookupDefineClass__"));
+  }
+
+  private static Measurement count(String name, List<String> loaded, String mark) {
+    double[] count = {(double) loaded.stream().filter(line -> line.contains(mark)).count()};
+    return new Measurement(name, "classes", count, false, Measurement.NO_TARGET, "");
+  }
+
+  /** The JVM's line for each class that the first task needs beyond the JDK's own archive. */
+  private static List<String> loadedClasses(String classPath) {
+    return launch(classPath, "-Xlog:class+load")
+        .lines()
+        .takeWhile(line -> !line.contains(FirstTask.ANSWER))
+        .filter(line -> !line.contains("source: shared objects file"))
+        .toList();
+  }
+
+  private static String launch(String classPath, String flag) {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    return ComparedProcess.run(
+        java, "-Xlog:disable", flag, "-cp", classPath, FirstTask.class.getName());
   }
 
   private static double milliseconds(String classPath, String flag) {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    String output =
-        ComparedProcess.run(
-            java, flag, "-Xlog:disable", "-cp", classPath, FirstTask.class.getName());
+    String output = launch(classPath, flag);
     Matcher answer = ANSWER.matcher(output);
     if (!answer.find()) {
       throw new IllegalStateException("no first task:\n" + output);
