@@ -81,6 +81,7 @@ class ArchitectureTest {
 
         // what is stored
         Rules.storedTypesAreWrittenDown(),
+        Rules.recordsCompareAllComponents(),
 
         // determinism and manners
         Rules.timeThreadsAndChanceComeFromOnePackage(),

@@ -202,4 +202,16 @@ final class Offender {
 
     abstract void alsoUnseen(ExecutorService executor);
   }
+
+  record Forgetful(int first, int added) {
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Forgetful that && first == that.first;
+    }
+
+    @Override
+    public int hashCode() {
+      return first;
+    }
+  }
 }

@@ -1,12 +1,16 @@
 package io.swarm4j.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaField;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.CompositeArchRule;
@@ -14,11 +18,14 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import io.swarm4j.dispatcher.Orphans;
 import io.swarm4j.internal.Host;
+import io.swarm4j.model.Constraint;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskBuilder;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.codec.RecordCodec;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
 /** The rules of the design that can be read off the classes. */
@@ -159,6 +166,42 @@ final class Rules {
         .and(onlyCall("NodesApi", Orphans.class, "orphanAll"))
         .because(
             "a fenced task ends by its own report, by its lease or by force, and its successor asks FenceGate; see docs/protocol.md");
+  }
+
+  /**
+   * The JVM links the implicit {@code equals} of a record at its first call, by generating classes.
+   * So records that every start compares declare their own, which must not miss a new component.
+   */
+  static ArchRule recordsCompareAllComponents() {
+    return methods()
+        .that()
+        .haveName("equals")
+        .and()
+        .doNotHaveModifier(JavaModifier.FINAL) // as the implicit one has
+        .and()
+        .areDeclaredInClassesThat()
+        .areRecords()
+        .and()
+        .areNotDeclaredIn(Constraint.class) // its spelling does not count
+        .should(
+            new ArchCondition<JavaMethod>("read every component") {
+              @Override
+              public void check(JavaMethod equals, ConditionEvents events) {
+                Set<String> read =
+                    equals.getAccessesFromSelf().stream()
+                        .filter(access -> access.getTargetOwner().equals(equals.getOwner()))
+                        .map(JavaAccess::getName)
+                        .collect(Collectors.toSet());
+                for (JavaField field : equals.getOwner().getFields()) {
+                  if (!field.getModifiers().contains(JavaModifier.STATIC)
+                      && !read.contains(field.getName())) {
+                    events.add(
+                        SimpleConditionEvent.violated(
+                            equals, equals.getFullName() + " ignores " + field.getName()));
+                  }
+                }
+              }
+            });
   }
 
   /** The state of all scopes must not reach a tenant, so each class that asks for it is listed. */

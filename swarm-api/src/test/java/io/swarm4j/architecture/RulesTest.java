@@ -2,6 +2,7 @@ package io.swarm4j.architecture;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -41,6 +42,13 @@ class RulesTest {
   void aWayAroundTheGateOfFencedSlotsIsFound() {
     assertThat(violations(Rules.everySuccessorPassesTheGate(), Offender.GateCrasher.class))
         .hasSize(3);
+  }
+
+  @Test
+  void aComponentThatEqualsIgnoresIsFound() {
+    assertThat(violations(Rules.recordsCompareAllComponents(), Offender.Forgetful.class))
+        .singleElement(STRING)
+        .endsWith("ignores added");
   }
 
   @Test

@@ -50,7 +50,7 @@ final class Readiness implements HealthChecks.Listener {
       return;
     }
     ContainerStatus now = change.apply(running);
-    if (!now.equals(running)) {
+    if (!Objects.equals(now, running)) {
       run.report(run.status().withContainer(now));
     }
   }

@@ -3,6 +3,7 @@ package io.swarm4j.dispatcher;
 import io.swarm4j.agent.TaskContext.TaskFile;
 import io.swarm4j.agent.TaskContext.TaskFile.Kind;
 import io.swarm4j.agent.protocol.Assignment;
+import io.swarm4j.model.Attachment;
 import io.swarm4j.model.ContainerSpec;
 import io.swarm4j.model.JobRun;
 import io.swarm4j.model.JobStatus;
@@ -48,9 +49,10 @@ final class AssignmentSource {
 
   private static List<Network> networks(View view, Task task) {
     return task.attachments().stream()
-        .map(attachment -> view.network(attachment.network()))
-        .filter(Objects::nonNull)
+        .map(Attachment::network)
         .distinct()
+        .map(view::network)
+        .filter(Objects::nonNull)
         .toList();
   }
 

@@ -257,7 +257,7 @@ public final class Dispatcher implements Reconciler {
     Node ready =
         node.withDescription(accepted(register.description(), node))
             .withStatus(new NodeStatus(NodeState.READY, "", register.address(), since));
-    if (!ready.equals(node)) {
+    if (status.state() != NodeState.READY || !ready.equals(node)) {
       tx.put(ready);
     }
     if (register.inventory() != null) {

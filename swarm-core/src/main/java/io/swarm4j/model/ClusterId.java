@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** Identity of a cluster. */
 public record ClusterId(long hi, long lo) implements Id {
 
@@ -10,6 +12,11 @@ public record ClusterId(long hi, long lo) implements Id {
    */
   public static ClusterId parse(String text) {
     return IdText.parse("ClusterId", text, ClusterId::new);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ClusterId that && hi == that.hi && lo == that.lo;
   }
 
   @Override

@@ -29,6 +29,13 @@ public record Endpoint(List<PortSpec> ports, List<VirtualIp> virtualIps) {
     return null;
   }
 
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Endpoint that
+        && ports.equals(that.ports)
+        && virtualIps.equals(that.virtualIps);
+  }
+
   /** A service's address on one network. */
   public record VirtualIp(NetworkId network, Ip address) {}
 }

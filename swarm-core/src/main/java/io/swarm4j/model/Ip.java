@@ -3,6 +3,7 @@ package io.swarm4j.model;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An IPv4 or IPv6 address as a 128-bit value; IPv4 is kept in its IPv6-mapped form.
@@ -104,6 +105,16 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
   }
 
   /** In the form of RFC 5952: {@code 10.0.1.2}, {@code fd00::2}. */
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Ip that && hi == that.hi && lo == that.lo;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(hi) + Long.hashCode(lo);
+  }
+
   @Override
   public String toString() {
     return isV4() ? toInetAddress().getHostAddress() : groups();

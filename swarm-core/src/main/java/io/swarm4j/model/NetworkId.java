@@ -1,5 +1,7 @@
 package io.swarm4j.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** Identity of a network. */
 public record NetworkId(long hi, long lo) implements Id {
 
@@ -10,6 +12,11 @@ public record NetworkId(long hi, long lo) implements Id {
    */
   public static NetworkId parse(String text) {
     return IdText.parse("NetworkId", text, NetworkId::new);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof NetworkId that && hi == that.hi && lo == that.lo;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.swarm4j.model.internal.ImageSupport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -207,6 +208,29 @@ public record NodeDescription(
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);
   }
 
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof NodeDescription that
+            && Objects.equals(hostname, that.hostname)
+            && Objects.equals(platform, that.platform)
+            && Objects.equals(resources, that.resources)
+            && Objects.equals(engineVersion, that.engineVersion)
+            && Objects.equals(engineLabels, that.engineLabels)
+            && Objects.equals(plugins, that.plugins)
+            && Objects.equals(trust, that.trust)
+            && Objects.equals(stuckRemovals, that.stuckRemovals)
+            && Objects.equals(trouble, that.trouble)
+            && featureLevel == that.featureLevel
+            && Objects.equals(relay, that.relay)
+            && Objects.equals(images, that.images)
+            && Objects.equals(hostSubnets, that.hostSubnets)
+            && Objects.equals(declared, that.declared)
+            && Objects.equals(dataPathAddress, that.dataPathAddress)
+            && Objects.equals(ownRanges, that.ownRanges)
+            && Objects.equals(reservedPorts, that.reservedPorts));
+  }
+
   /**
    * The images that a node can run. New tasks go to nodes that have registered their image; if no
    * node that their service allows has, to those that pull.
@@ -222,6 +246,18 @@ public record NodeDescription(
               .distinct()
               .sorted()
               .toList();
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Images that
+          && registered.equals(that.registered)
+          && pulls == that.pulls;
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * registered.hashCode() + Boolean.hashCode(pulls);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Which nodes a task may run on.
@@ -189,6 +190,13 @@ public record Placement(
         case "armv6l", "armv7l", "armhf" -> "arm";
         default -> lower;
       };
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Platform that
+          && os.equals(that.os)
+          && architecture.equals(that.architecture);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An amount of resources: what a node has, or what a task asks for.
@@ -46,5 +47,13 @@ public record Resources(long nanoCpus, long memoryBytes, List<GenericResource> g
   /** Whether this is nothing. */
   public boolean isNone() {
     return nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Resources that
+        && nanoCpus == that.nanoCpus
+        && memoryBytes == that.memoryBytes
+        && generic.equals(that.generic);
   }
 }

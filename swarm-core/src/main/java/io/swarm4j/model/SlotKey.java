@@ -1,10 +1,22 @@
 package io.swarm4j.model;
 
+import org.jspecify.annotations.Nullable;
+
 /** The place in a service that tasks take one after the other: a number, or a node. */
 public sealed interface SlotKey extends Comparable<SlotKey> {
 
   /** A slot of a replicated service, from 1; of a job, from 0. */
   record Numbered(int number) implements SlotKey {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Numbered that && number == that.number;
+    }
+
+    @Override
+    public int hashCode() {
+      return number;
+    }
+
     @Override
     public String toString() {
       return Integer.toString(number);

@@ -76,6 +76,16 @@ public record Subnet(Ip address, int prefix) {
   }
 
   @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Subnet that && address.equals(that.address) && prefix == that.prefix;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * address.hashCode() + prefix;
+  }
+
+  @Override
   public String toString() {
     return address + "/" + prefix;
   }

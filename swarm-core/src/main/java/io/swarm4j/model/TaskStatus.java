@@ -4,6 +4,7 @@ import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -93,6 +94,19 @@ public record TaskStatus(
    */
   public boolean isServing() {
     return isReady() && !(reason instanceof Reason.AwaitingHealth);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof TaskStatus that
+            && state == that.state
+            && Objects.equals(at, that.at)
+            && Objects.equals(message, that.message)
+            && Objects.equals(err, that.err)
+            && Objects.equals(reason, that.reason)
+            && Objects.equals(container, that.container)
+            && Objects.equals(health, that.health));
   }
 
   /**

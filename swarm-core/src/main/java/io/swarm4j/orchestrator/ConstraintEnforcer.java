@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Moves tasks away from an active node that no longer satisfies the service's constraints or has
@@ -55,7 +56,7 @@ public final class ConstraintEnforcer implements Reconciler {
   }
 
   private static boolean concernsConstraints(Node before, Node after) {
-    return !before.spec().equals(after.spec())
+    return !Objects.equals(before.spec(), after.spec())
         || before.role() != after.role()
         || !before.description().equals(after.description())
         || !before.status().address().equals(after.status().address());

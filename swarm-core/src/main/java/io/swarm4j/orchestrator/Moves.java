@@ -231,9 +231,7 @@ final class Moves {
             TaskWrites.remove(tx, task, "its node has no room any more");
           }
         }
-      } else if (change.before() instanceof Node before
-          && change.after() instanceof Node after
-          && !before.equals(after)) {
+      } else if (change.before() instanceof Node && change.after() instanceof Node after) {
         cancelNeedless(tx, after);
       } else if (change.before() instanceof Cluster && !isRebalancing(tx)) {
         cancelRebalancing(tx);

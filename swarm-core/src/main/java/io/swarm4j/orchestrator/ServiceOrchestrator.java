@@ -190,7 +190,7 @@ public final class ServiceOrchestrator implements Reconciler {
 
   private static boolean concernsPlacement(Node before, Node after) {
     return before.status().state() != after.status().state()
-        || !before.spec().equals(after.spec())
+        || !Objects.equals(before.spec(), after.spec())
         || before.role() != after.role()
         || !before.status().address().equals(after.status().address())
         || !before.description().equals(after.description());

@@ -39,7 +39,17 @@ public final class TaskReaper implements Reconciler {
   @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
   private Control control;
 
-  private record Slot(ServiceId service, SlotKey key) {}
+  private record Slot(ServiceId service, SlotKey key) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Slot that && service.equals(that.service) && key.equals(that.key);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * service.hashCode() + key.hashCode();
+    }
+  }
 
   @Override
   public void begin(Control newControl, Transaction tx) {

@@ -213,6 +213,14 @@ final class ObjectTables {
 
     /** Not the record's own, which would take the enum's identity hash and differ between runs. */
     @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Name that
+          && scope.equals(that.scope)
+          && kind == that.kind
+          && lowerCase.equals(that.lowerCase);
+    }
+
+    @Override
     public int hashCode() {
       return (scope.hashCode() * 31 + lowerCase.hashCode()) * 31 + kind.ordinal();
     }

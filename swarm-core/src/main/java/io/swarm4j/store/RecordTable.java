@@ -27,7 +27,17 @@ record RecordTable(
           PersistentMap.empty(),
           PersistentMap.empty());
 
-  record Kind(String scope, String name) {}
+  record Kind(String scope, String name) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Kind that && scope.equals(that.scope) && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * scope.hashCode() + name.hashCode();
+    }
+  }
 
   record Total(int count, long bytes) {
     private static final Total NONE = new Total(0, 0);

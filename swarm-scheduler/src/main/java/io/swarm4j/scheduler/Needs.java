@@ -15,6 +15,7 @@ import io.swarm4j.model.TaskSpec;
 import io.swarm4j.model.internal.ImageSupport;
 import io.swarm4j.store.State;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -139,5 +140,24 @@ record Needs(
       }
     }
     return false;
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof Needs that
+            && Objects.equals(constraints, that.constraints)
+            && Objects.equals(platforms, that.platforms)
+            && Objects.equals(image, that.image)
+            && Objects.equals(networkDrivers, that.networkDrivers)
+            && Objects.equals(volumeDrivers, that.volumeDrivers)
+            && Objects.equals(logDriver, that.logDriver)
+            && Objects.equals(owner, that.owner));
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(
+        constraints, platforms, image, networkDrivers, volumeDrivers, logDriver, owner);
   }
 }

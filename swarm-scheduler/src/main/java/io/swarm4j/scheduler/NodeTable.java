@@ -168,7 +168,7 @@ final class NodeTable {
   static boolean differsInNature(Node before, Node after) {
     return before.role() != after.role()
         || !before.status().address().equals(after.status().address())
-        || !before.spec().equals(after.spec())
+        || !Objects.equals(before.spec(), after.spec())
         || !before.description().equals(after.description());
   }
 

@@ -20,6 +20,7 @@ import io.swarm4j.store.internal.StoredKind;
 import io.swarm4j.store.internal.StoredKind.Conflict;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
@@ -191,14 +192,15 @@ final class ForwardedWrites implements Reconciler {
       return true;
     }
     if (before instanceof Node old && after instanceof Node node) {
-      return !old.spec().equals(node.spec()) || old.role() != node.role();
+      return !Objects.equals(old.spec(), node.spec()) || old.role() != node.role();
     }
     if (before instanceof Service old && after instanceof Service service) {
-      return !old.spec().equals(service.spec()) || old.isRemoved() != service.isRemoved();
+      return !Objects.equals(old.spec(), service.spec()) || old.isRemoved() != service.isRemoved();
     }
-    return before instanceof Cluster old && after instanceof Cluster cluster
-        ? !old.spec().equals(cluster.spec())
-        : true;
+    if (before instanceof Cluster old && after instanceof Cluster cluster) {
+      return !old.id().equals(cluster.id()) || !old.spec().equals(cluster.spec());
+    }
+    return true;
   }
 
   @Override

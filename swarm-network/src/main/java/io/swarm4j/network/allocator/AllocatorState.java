@@ -28,6 +28,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -205,7 +206,7 @@ final class AllocatorState {
         dirtyServices.remove(id);
         drainedServices.add(id);
       }
-    } else if (before == null || !before.stable().spec().equals(after.stable().spec())) {
+    } else if (before == null || !Objects.equals(before.stable().spec(), after.stable().spec())) {
       dirtyServices.add(after.id());
     }
   }
@@ -222,7 +223,7 @@ final class AllocatorState {
       return;
     }
     networks.note(after);
-    if (before != null && before.spec().equals(after.spec())) {
+    if (before != null && Objects.equals(before.spec(), after.spec())) {
       return;
     }
     if (after.spec().ingress() || !after.pools().isEmpty()) {

@@ -7,6 +7,7 @@ import io.swarm4j.model.PortSpec.Protocol;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +66,17 @@ public record ServiceFrontend(
     public Backend(TaskId task, Ip address, int port, NodeId node) {
       this(task, address, port, node, 0);
     }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return this == other
+          || (other instanceof Backend that
+              && Objects.equals(task, that.task)
+              && Objects.equals(address, that.address)
+              && port == that.port
+              && Objects.equals(node, that.node)
+              && weight == that.weight);
+    }
   }
 
   /** A name that is unique among all frontends of a swarm and stays the same as tasks change. */
@@ -75,5 +87,20 @@ public record ServiceFrontend(
       case VIRTUAL -> "virtual/" + network + "/" + address + "/" + protocol + "/" + port;
       case ADDRESS -> "address/" + network + "/" + address;
     };
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other
+        || (other instanceof ServiceFrontend that
+            && kind == that.kind
+            && Objects.equals(service, that.service)
+            && Objects.equals(network, that.network)
+            && Objects.equals(address, that.address)
+            && Objects.equals(node, that.node)
+            && protocol == that.protocol
+            && port == that.port
+            && Objects.equals(bind, that.bind)
+            && Objects.equals(backends, that.backends));
   }
 }

@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that a balancer shall do: the whole, not a change.
@@ -40,5 +41,17 @@ public record BalancerConfig(long revision, List<Frontend> frontends) {
     check.orThrow();
   }
 
-  private record Socket(Protocol protocol, InetSocketAddress address) {}
+  private record Socket(Protocol protocol, InetSocketAddress address) {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Socket that
+          && protocol == that.protocol
+          && address.equals(that.address);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * protocol.hashCode() + address.hashCode();
+    }
+  }
 }

@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -269,6 +270,19 @@ final class BalancerReconciler {
   private record Bind(Protocol protocol, InetSocketAddress address, String owner) {
     static Bind of(Frontend frontend, InetSocketAddress address) {
       return new Bind(frontend.protocol(), address, address.getPort() == 0 ? frontend.id() : "");
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Bind that
+          && protocol == that.protocol
+          && address.equals(that.address)
+          && owner.equals(that.owner);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(protocol, address, owner);
     }
   }
 

@@ -2,6 +2,7 @@ package io.swarm4j.network.ports;
 
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.PortSpec.Protocol;
+import org.jspecify.annotations.Nullable;
 
 /** A published port as a client knows it: protocol and number. */
 public record PortKey(Protocol protocol, int port) implements Comparable<PortKey> {
@@ -15,5 +16,15 @@ public record PortKey(Protocol protocol, int port) implements Comparable<PortKey
   public int compareTo(PortKey other) {
     int byProtocol = protocol.compareTo(other.protocol);
     return byProtocol != 0 ? byProtocol : Integer.compare(port, other.port);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof PortKey that && protocol == that.protocol && port == that.port;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * protocol.hashCode() + port;
   }
 }
