@@ -148,6 +148,15 @@ class ImagePinTest {
   }
 
   @Test
+  void aTagThatIsStoredAsGivenReplacesItsDigest() {
+    long version = services.create(web()).meta().version();
+
+    services.asGiven().update("web", version, web());
+
+    assertThat(image()).isEqualTo("team/app:1");
+  }
+
+  @Test
   void aStackIsPinnedAndTheSameFileTouchesNothing() {
     Stack stack =
         ComposeFile.read(

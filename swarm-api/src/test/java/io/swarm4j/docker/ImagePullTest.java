@@ -304,10 +304,16 @@ class ImagePullTest {
           .ok();
 
       String second = release("swarm4j/customer", tag);
-      cli.run("service", "update", "-d", "--image", tag, "app").ok();
-      assertThat(swarm.services().get("app").spec().task().container().image())
+      cli.run("service", "create", "-d", "--replicas", "0", "--name", "other", tag).ok();
+      assertThat(swarm.services().get("other").spec().task().container().image())
           .isEqualTo(tag + "@" + second);
 
+      cli.run("service", "update", "-d", "--image", tag, "app").ok();
+      assertThat(swarm.services().get("app").spec().task().container().image())
+          .as("the CLI 29 sends the bare tag, for the nodes to pull")
+          .isIn(tag + "@" + second, tag);
+
+      swarm.services().update("app", spec -> spec.withImage(tag));
       String third = release("swarm4j/welcome", tag);
       assertThat(swarm.services().image("app").hasMoved()).isTrue();
       swarm.services().update("app", spec -> spec.withImage(tag));

@@ -54,11 +54,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link Services} as transactions on the leader.
  *
- * @param notesRepeats whether an update without a change is noted, which gives the service another
- *     version; see {@link Service#repeated}
+ * @param verbatim whether updates are stored as Docker stores them: a tag replaces a digest, and
+ *     one without a change gives the service another version; see {@link Service#repeated}
  */
-public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeats)
-    implements Services {
+public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) implements Services {
   private static final Comparator<Task> BY_SLOT_NEWEST_FIRST =
       Comparator.comparing(Task::slot)
           .thenComparing(task -> task.meta().createdAt(), Comparator.reverseOrder())
@@ -149,7 +148,7 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
           Service present = tx.serviceNamed(spec.name());
           return present == null
               ? created(tx, pins.pin(spec, null), Objects.requireNonNull(ofDryRun.get()).service())
-              : changed(tx, present, pins.pin(spec, present.spec()));
+              : changed(tx, present, pinned(spec, present, pins));
         };
     return host.chain()
         .plan(
@@ -199,7 +198,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
 
   private Service replaced(Transaction tx, String service, ServiceSpec spec, ImagePins pins) {
     Service present = Lookup.service(tx, service);
-    return changed(tx, present, pins.pin(spec, present.spec()));
+    return changed(tx, present, pinned(spec, present, pins));
+  }
+
+  private ServiceSpec pinned(ServiceSpec spec, Service present, ImagePins pins) {
+    return verbatim ? spec : pins.pin(spec, present.spec());
   }
 
   @Override
@@ -219,8 +222,8 @@ public record ServicesApi(Host host, ImageResolver registry, boolean notesRepeat
                 tx -> {
                   Service present = Lookup.service(tx, service);
                   requireVersion(present, version);
-                  Service after = changed(tx, present, pins.pin(spec, present.spec()));
-                  return notesRepeats && after == present && !present.repeated()
+                  Service after = changed(tx, present, pinned(spec, present, pins));
+                  return verbatim && after == present && !present.repeated()
                       ? tx.put(present.withRepeated(true))
                       : after;
                 }));
