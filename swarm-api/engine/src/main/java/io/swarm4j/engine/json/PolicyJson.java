@@ -66,9 +66,14 @@ final class PolicyJson {
   static ObjectNode update(UpdatePolicy policy) {
     ObjectNode node = Json.object().put("Parallelism", policy.parallelism());
     Json.putNumber(node, "Delay", policy.delay().toNanos());
-    return node.put("FailureAction", Constants.text(policy.failureAction()))
-        .put("Monitor", policy.monitor().toNanos())
-        .put("MaxFailureRatio", policy.maxFailureRatio())
-        .put("Order", Constants.text(policy.order()));
+    node.put("FailureAction", Constants.text(policy.failureAction()))
+        .put("Monitor", policy.monitor().toNanos());
+    double ratio = policy.maxFailureRatio();
+    if (ratio == (int) ratio) {
+      node.put("MaxFailureRatio", (int) ratio); // the CLI 29 shows a number as it is written
+    } else {
+      node.put("MaxFailureRatio", ratio);
+    }
+    return node.put("Order", Constants.text(policy.order()));
   }
 }
