@@ -157,6 +157,9 @@ final class GuestContainer implements Container {
 
   /** The engine tells of its container, or of a copy that has the same labels. */
   void heard(String action) {
+    if (added && action.equals("die")) {
+      expectStart(); // of a restart, too, newer engines tell only just before its program runs
+    }
     if (List.of("start", "die", "destroy").contains(action)) {
       runtime.work().execute(() -> poll(action.equals("destroy")));
     }
