@@ -171,6 +171,10 @@ final class ContainerLogReading implements AutoCloseable {
   private final class All extends LogFrames {
     private Timer silence = Timer.NONE;
 
+    All() {
+      super(runtime.engine().isPodman());
+    }
+
     @Override
     void mayBeAtLineEnd() {
       if (options.follow()) {
@@ -207,6 +211,10 @@ final class ContainerLogReading implements AutoCloseable {
   /** Keeps the last lines of what is there, hands them on, and continues after them. */
   private final class LastLines extends LogFrames {
     private final Deque<Line> last = new ArrayDeque<>();
+
+    LastLines() {
+      super(runtime.engine().isPodman());
+    }
 
     @Override
     void line(Line line) {

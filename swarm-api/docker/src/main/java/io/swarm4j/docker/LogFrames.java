@@ -14,6 +14,13 @@ abstract class LogFrames extends EngineStream<Frame> {
    */
   private final Map<Stream, LogPieces> unfinished = new EnumMap<>(Stream.class);
 
+  private final Map<Stream, PodmanLines> ofPodman = new EnumMap<>(Stream.class);
+  private final boolean podman;
+
+  LogFrames(boolean podman) {
+    this.podman = podman;
+  }
+
   /** A line that was put together. */
   record Line(Instant at, Stream stream, byte[] bytes) {}
 
@@ -30,7 +37,13 @@ abstract class LogFrames extends EngineStream<Frame> {
       LogPieces pieces =
           unfinished.computeIfAbsent(
               stream, key -> new LogPieces((at, bytes) -> line(new Line(at, stream, bytes))));
-      pieces.add(frame.getPayload());
+      if (podman) {
+        ofPodman
+            .computeIfAbsent(stream, key -> new PodmanLines(pieces::add))
+            .add(frame.getPayload());
+      } else {
+        pieces.add(frame.getPayload());
+      }
       if (pieces.mayBeAtLineEnd()) {
         mayBeAtLineEnd();
       }
@@ -47,6 +60,7 @@ abstract class LogFrames extends EngineStream<Frame> {
   /** What has no line end yet will never get one. */
   final void finishLines() {
     synchronized (unfinished) {
+      ofPodman.values().forEach(PodmanLines::flush);
       unfinished.values().forEach(LogPieces::finish);
     }
   }
