@@ -80,6 +80,10 @@ final class EngineContainers {
   /** Creates a task's container, or finds the one that an unanswered attempt has created. */
   String create(TaskContext task) {
     List<Mount> mounts = ContainerMounts.of(task);
+    if (engine.isPodman()) {
+      PodmanMounts.requireSupported(mounts, task.files(), settings.get());
+      requireNoLogTag(task.service().task().logDriver());
+    }
     ContainerMounts.requireKnown(mounts, engine);
     ExistingVolumes.requireAsDefined(mounts, engine);
     try {
@@ -95,6 +99,19 @@ final class EngineContainers {
           task.name(),
           MemoryFolder.MEMORY);
       return create(task, mounts);
+    }
+  }
+
+  /** Podman would say no more than that its monitor has failed. */
+  private void requireNoLogTag(@Nullable LogDriver log) {
+    if (log != null && log.options().containsKey("tag")) {
+      String driver = log.name().isEmpty() ? settings.get().logDriver() : log.name();
+      if (!driver.equals("journald")) {
+        throw EngineFailures.startFailed(
+            "Podman supports the log option tag only with journald, not with "
+                + driver
+                + ": remove it");
+      }
     }
   }
 
@@ -117,6 +134,8 @@ final class EngineContainers {
     }
     if (engine.isPodman()) {
       command.withHealthcheck(DockerHealthChecks.none()); // see DockerContainer.followHealth
+      PodmanMounts.provideVolumes(mounts, engine);
+      PodmanMounts.keepVolumesEmpty(Objects.requireNonNull(command.getHostConfig()));
     }
     // Newer engines take all networks at once, and ignore link-layer addresses that come later.
     int atOnce = engine.speaks(1, 44) ? networks.endpoints().size() : 1;

@@ -114,7 +114,10 @@ final class EngineDescription {
       byType.get(type).forEach(name -> plugins.add(new Plugin(type, name.asText())));
     }
     if (engine.isPodman()) {
-      plugins.add(new Plugin("Network", "overlay")); // which the swarm makes of its bridges
+      // It does not list its alias of k8s-file, nor its host network. Overlays are its bridges.
+      plugins.add(new Plugin("Log", "json-file"));
+      plugins.add(new Plugin("Network", "host"));
+      plugins.add(new Plugin("Network", "overlay"));
     }
     return plugins;
   }

@@ -61,6 +61,10 @@ public final class EngineRegistry implements ImageResolver, AutoCloseable {
   }
 
   private ResolvedImage ask(String image, @Nullable String authorization) {
+    if (engine.isPodman()) {
+      throw new UnavailableException(
+          "image " + image + ": Podman does not ask registries for digests");
+    }
     String login = authorization == null ? logins.header(image) : authorization;
     Map<String, String> headers = login == null ? Map.of() : Map.of("X-Registry-Auth", login);
     Answer answer;

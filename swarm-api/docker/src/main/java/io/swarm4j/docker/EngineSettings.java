@@ -2,6 +2,7 @@ package io.swarm4j.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.model.FileTarget;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -12,9 +13,11 @@ import java.util.regex.Pattern;
  * @param logDriver the default one
  * @param rootUid the machine's id of the containers' root: not 0 with {@code userns-remap}
  * @param rootGid the same for its group
+ * @param sharesFiles whether this JVM sees the engine's files, as it does not from a container
  */
-record EngineSettings(String logDriver, long rootUid, long rootGid, DaemonOptions options) {
-  static final EngineSettings DEFAULT = new EngineSettings("", 0, 0, DaemonOptions.NONE);
+record EngineSettings(
+    String logDriver, long rootUid, long rootGid, boolean sharesFiles, DaemonOptions options) {
+  static final EngineSettings DEFAULT = new EngineSettings("", 0, 0, false, DaemonOptions.NONE);
 
   /** An engine that remaps users names its data directory after the ids of their root. */
   private static final Pattern REMAPPED = Pattern.compile(".*/(\\d{1,10})\\.(\\d{1,10})");
@@ -25,13 +28,13 @@ record EngineSettings(String logDriver, long rootUid, long rootGid, DaemonOption
     Matcher ids = REMAPPED.matcher(root);
     boolean remaps =
         info.path("SecurityOptions").toString().contains("name=userns") && ids.matches();
+    boolean local = engine.isLocal() && !root.isEmpty();
     return new EngineSettings(
         info.path("LoggingDriver").asText(""),
         remaps ? Long.parseLong(ids.group(1)) : 0,
         remaps ? Long.parseLong(ids.group(2)) : 0,
-        engine.isLocal() && !root.isEmpty()
-            ? DaemonOptions.find(Path.of("/proc"), Path.of(root))
-            : DaemonOptions.NONE);
+        local && Files.isDirectory(Path.of(root)),
+        local ? DaemonOptions.find(Path.of("/proc"), Path.of(root)) : DaemonOptions.NONE);
   }
 
   /** Whether logs are set up otherwise than as the unbounded files of a fresh engine. */

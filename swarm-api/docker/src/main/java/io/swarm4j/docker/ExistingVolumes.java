@@ -16,6 +16,10 @@ import java.util.TreeSet;
 final class ExistingVolumes {
   private static final String STACK = "com.docker.stack.namespace";
 
+  /** What Podman reads out of the option {@code o}, and lists beside it. */
+  private static final Set<String> DERIVED_BY_PODMAN =
+      Set.of("SIZE", "INODES", "UID", "GID", "NOQUOTA");
+
   private ExistingVolumes() {}
 
   /** Fails a task that defines a volume otherwise than the engine has it. Blocks. */
@@ -70,6 +74,7 @@ final class ExistingVolumes {
       return "";
     }
     Set<String> keys = new TreeSet<>(has.keySet());
+    keys.removeAll(DERIVED_BY_PODMAN);
     keys.addAll(wanted.keySet());
     keys.removeIf(key -> Objects.equals(has.get(key), wanted.get(key)));
     return keys.isEmpty() ? "" : "other options (" + String.join(", ", keys) + ")";

@@ -181,6 +181,22 @@ class DockerRuntimeTest {
     }
   }
 
+  @Test
+  void volumesGetTheirOptionsAndLabelsAndStayEmptyWithNoCopy() throws Exception {
+    Mount memory = volume("size=1m", "shop").mounts().get(0);
+    Mount empty = Mount.volume("empty", "/usr/games").withNoCopy(true).withReadOnly(true);
+    Container container = started(sleeper().withMounts(List.of(memory, empty)));
+    try {
+      assertThat(run(container, "grep ' /data ' /proc/mounts")).contains("tmpfs", "size=1024k");
+      assertThat(host.docker("volume", "inspect", "-f", "{{.Labels}}", "moved")).contains("shop");
+      assertThat(run(container, "ls /usr/games")).isEmpty();
+      assertThat(run(container, "touch /usr/games/file")).contains("Read-only");
+    } finally {
+      await(container.remove());
+      host.docker("volume", "rm", "moved", "empty");
+    }
+  }
+
   private Container prepared(ContainerSpec spec) throws Exception {
     Container container = runtime.create(TestTask.of(spec).context());
     await(container.prepare());

@@ -65,8 +65,10 @@ class EngineSettingsTest {
 
   @Test
   void aLogDriverThatWasChosenIsFollowed() {
-    assertThat(new EngineSettings("journald", 0, 0, DaemonOptions.NONE).hasOwnLogging()).isTrue();
-    assertThat(new EngineSettings("json-file", 0, 0, DaemonOptions.NONE).hasOwnLogging()).isFalse();
+    assertThat(new EngineSettings("journald", 0, 0, false, DaemonOptions.NONE).hasOwnLogging())
+        .isTrue();
+    assertThat(new EngineSettings("json-file", 0, 0, false, DaemonOptions.NONE).hasOwnLogging())
+        .isFalse();
   }
 
   @Test

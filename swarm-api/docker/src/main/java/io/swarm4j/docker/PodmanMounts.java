@@ -1,0 +1,138 @@
+package io.swarm4j.docker;
+
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.model.AccessMode;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.HostConfig;
+import com.github.dockerjava.api.model.SELContext;
+import com.github.dockerjava.api.model.Volume;
+import io.swarm4j.agent.TaskContext.TaskFile;
+import io.swarm4j.agent.TaskFailure;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.Mount.MountType;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Podman's compatible API silently drops most options of a mount. They are brought about in another
+ * way, or the task is rejected.
+ */
+final class PodmanMounts {
+  /** It joins the fields of a mount to a line of CSV without quoting them, and parses that. */
+  private static final Pattern SEPARATOR = Pattern.compile("[,\"\\r\\n]");
+
+  private static final String CREATE_SOURCE = "CreateMountpoint";
+  private static final Set<String> SUPPORTED_OPTIONS =
+      Set.of("NonRecursive", "ReadOnlyNonRecursive", CREATE_SOURCE);
+
+  private PodmanMounts() {}
+
+  /** Fails a task that would get other mounts than its spec names. */
+  static void requireSupported(List<Mount> mounts, List<TaskFile> files, EngineSettings engine) {
+    files.forEach(file -> requirePlain(file.path(), file.path()));
+    for (Mount mount : mounts) {
+      String source = Objects.requireNonNullElse(mount.source(), "");
+      requirePlain(mount.target(), source + mount.target());
+      for (String option : mount.options()) {
+        if (!SUPPORTED_OPTIONS.contains(option)) {
+          throw unsupported(mount.target(), "the option " + option);
+        }
+      }
+      if (mount.subpath() != null) {
+        throw unsupported(mount.target(), "a subpath");
+      }
+      if (source.isEmpty() && (mount.noCopy() || hasOwnDriver(mount))) {
+        throw unsupported(mount.target(), "options of a volume without a name");
+      }
+      if (mount.noCopy() && mount.target().contains(":")) {
+        throw unsupported(mount.target(), "nocopy for a path with a colon");
+      }
+      if (mount.type() == MountType.BIND
+          && !mount.options().contains(CREATE_SOURCE)
+          && engine.sharesFiles()
+          && Files.notExists(Path.of(source))) { // it would make an empty folder
+        throw EngineFailures.startFailed(
+            "mount " + mount.target() + ": bind source path does not exist: " + source);
+      }
+    }
+  }
+
+  private static boolean hasOwnDriver(Mount mount) {
+    return !mount.driverOptions().isEmpty() || !driver(mount).equals("local");
+  }
+
+  private static String driver(Mount mount) {
+    return Objects.requireNonNullElse(mount.driver(), "local");
+  }
+
+  private static void requirePlain(String target, String paths) {
+    if (SEPARATOR.matcher(paths).find()) {
+      throw unsupported(target, "a comma, quote or line break in a path");
+    }
+  }
+
+  private static TaskFailure unsupported(String target, String what) {
+    return EngineFailures.startFailed(
+        "mount "
+            + target
+            + ": Podman does not support "
+            + what
+            + "; change the mount, or place the service on a node with Docker Engine");
+  }
+
+  /** Makes the named volumes that are missing, with their drivers, options and labels. Blocks. */
+  static void provideVolumes(List<Mount> mounts, EngineConnection engine) {
+    for (Mount mount : mounts) {
+      String name = mount.source();
+      if (mount.type() == MountType.VOLUME && name != null && !name.isEmpty()) {
+        try {
+          engine
+              .calls()
+              .createVolumeCmd()
+              .withName(name)
+              .withDriver(driver(mount))
+              .withDriverOpts(mount.driverOptions())
+              .withLabels(mount.labels())
+              .exec();
+        } catch (DockerException refused) {
+          requireVolume(name, engine, refused); // another task may have made it meanwhile
+        }
+      }
+    }
+  }
+
+  private static void requireVolume(String name, EngineConnection engine, DockerException refused) {
+    try {
+      engine.calls().inspectVolumeCmd(name).exec();
+    } catch (DockerException absent) {
+      throw EngineFailures.startFailed("volume " + name + ": " + EngineFailures.text(refused));
+    }
+  }
+
+  /** Moves the volumes with {@code nocopy} to the older list of binds, where it has an effect. */
+  static void keepVolumesEmpty(HostConfig config) {
+    var mounts = new ArrayList<com.github.dockerjava.api.model.Mount>();
+    List<Bind> binds = new ArrayList<>();
+    for (var mount : Objects.requireNonNull(config.getMounts())) {
+      var options = mount.getVolumeOptions();
+      if (options != null && Boolean.TRUE.equals(options.getNoCopy())) {
+        AccessMode access = AccessMode.fromBoolean(!Boolean.TRUE.equals(mount.getReadOnly()));
+        binds.add(
+            new Bind(
+                mount.getSource(),
+                new Volume(mount.getTarget()),
+                access,
+                SELContext.DEFAULT,
+                true));
+      } else {
+        mounts.add(mount);
+      }
+    }
+    config.withMounts(mounts).withBinds(binds);
+  }
+}
