@@ -9,9 +9,14 @@ import io.swarm4j.model.NetworkSpec.IpPool;
 import io.swarm4j.model.NetworkSpecBuilder;
 import io.swarm4j.model.Node.Availability;
 import io.swarm4j.testing.DockerCli;
+import io.swarm4j.testing.Surroundings;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -84,6 +89,17 @@ class KernelConnectTest extends OnKernelPlane {
     List<String> words = new ArrayList<>(List.of(line.split(" ")));
     words.addAll(List.of(BASE, "sh", "-c", NAME_PAGE));
     cli.run(words.toArray(String[]::new)).ok();
+  }
+
+  private static String compose(String line, String... more) {
+    List<Path> programs = DockerCli.installed("docker-compose");
+    Surroundings.require(!programs.isEmpty(), "docker-compose; see examples/testbed clients");
+    List<String> words = new ArrayList<>(List.of("-f", folder.resolve("compose.yml").toString()));
+    words.addAll(List.of(("-p demo " + line).split(" ")));
+    words.addAll(List.of(more));
+    return new DockerCli(programs.get(0), cli.host(), folder)
+        .run(words.toArray(String[]::new))
+        .ok();
   }
 
   private static String inProxy(String script) {
@@ -263,6 +279,40 @@ class KernelConnectTest extends OnKernelPlane {
     for (int start = 0; start < 2; start++) {
       assertThat(ok("start -a proxy")).contains("10.0.19.", "10.0.20.", "10.0.21.");
     }
+  }
+
+  @Test
+  void aProjectOfComposeUsesItsOwnNetworkAndOneOfTheSwarm() throws IOException {
+    Files.writeString(
+        folder.resolve("compose.yml"),
+        """
+        x-page: &page
+          image: %s
+          pull_policy: never
+          command: [sh, -c, "echo started; %s"]
+          stop_signal: SIGKILL
+        services:
+          store: {<<: *page, hostname: store}
+          shop: {<<: *page, hostname: shop, networks: [default, desk], depends_on: [store]}
+        networks:
+          desk: {external: true}
+        """
+            .formatted(BASE, NAME_PAGE));
+    String call =
+        Stream.of("store", "desk-page")
+            .map(name -> "(" + AWAIT.formatted("curl -fs -m 2 http://" + name + "/") + ")")
+            .collect(Collectors.joining("; "));
+    try {
+      compose("up -d");
+
+      assertThat(calling("shop")).isEqualTo("shop");
+      assertThat(compose("exec -T shop sh -c", call).lines()).contains("store", "desk-page-1");
+      assertThat(compose("run --rm -T shop sh -c", call).lines()).contains("store", "desk-page-1");
+      assertThat(compose("logs store")).contains("started");
+    } finally {
+      compose("down");
+    }
+    assertThat(ok("ps -aq --filter name=demo")).isEmpty();
   }
 
   @Test

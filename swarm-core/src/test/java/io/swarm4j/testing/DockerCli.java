@@ -24,9 +24,14 @@ public record DockerCli(Path program, String host, Path config) {
 
   /** All docker CLIs that the search path leads to, different files only. */
   public static List<Path> installed() {
+    return installed("docker");
+  }
+
+  /** The same for another client, such as {@code docker-compose}. */
+  public static List<Path> installed(String name) {
     Set<Path> found = new LinkedHashSet<>();
     for (String folder : System.getenv("PATH").split(java.io.File.pathSeparator)) {
-      Path program = Path.of(folder, "docker");
+      Path program = Path.of(folder, name);
       if (Files.isExecutable(program)) {
         try {
           found.add(program.toRealPath());
