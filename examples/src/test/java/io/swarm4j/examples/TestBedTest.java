@@ -42,7 +42,8 @@ class TestBedTest {
       assertThat(name(socket)).isEqualTo("h2");
 
       testbed("engine", bed, "h2", "stop");
-      assertThatThrownBy(() -> name(socket)).hasMessageContaining("Cannot connect");
+      assertThatThrownBy(() -> name(socket))
+          .hasMessageMatching("(?s).*(Cannot|failed to) connect.*");
       testbed("engine", bed, "h2", "start");
       assertThat(name(socket)).isEqualTo("h2");
       assertThat(testbed("exec", bed, "h1", "ip", "-o", "addr", "show", "eth0"))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.EngineAction;
 import io.swarm4j.testing.DockerHosts.Host;
@@ -87,14 +88,17 @@ class EngineOutageTest {
   void endDuringAnOutageIsSeenAfterIt() throws Exception {
     try (DockerRuntime runtime = open()) {
       Container container = runtime.create(sleeper().context());
-      long pid = await(container.start()).pid();
+      ContainerStatus started = await(container.start());
       HOSTS.engine(host, EngineAction.KILL);
       awaitThat(() -> runtime.outage().isPresent());
 
-      ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+      ProcessHandle.of(started.pid()).orElseThrow().destroyForcibly();
       HOSTS.engine(host, EngineAction.START);
 
-      assertThat(await(container.exit()).code()).isEqualTo(137);
+      // An engine whose containerd 2 was killed with it has lost the code, and says 255.
+      assertThat(await(container.exit()).code())
+          .isIn(137, 255)
+          .hasToString(host.docker("inspect", "-f", "{{.State.ExitCode}}", started.id()));
     }
   }
 
