@@ -2,7 +2,7 @@ package io.swarm4j.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.swarm4j.internal.cron.CronCalendar;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.JobSchedule;
 import java.time.Instant;
 import java.time.ZoneOffset;

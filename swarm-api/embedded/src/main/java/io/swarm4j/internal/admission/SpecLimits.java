@@ -1,6 +1,5 @@
 package io.swarm4j.internal.admission;
 
-import io.swarm4j.internal.cron.CronExpression;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.JobSchedule;
 import io.swarm4j.model.Placement;

@@ -1,7 +1,6 @@
 package io.swarm4j.internal.admission;
 
 import io.swarm4j.internal.LabelWarnings;
-import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ContainerSpec;

@@ -2,7 +2,7 @@ package io.swarm4j.internal.api;
 
 import io.swarm4j.Jobs;
 import io.swarm4j.internal.Host;
-import io.swarm4j.internal.cron.CronCalendar;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.Fault;

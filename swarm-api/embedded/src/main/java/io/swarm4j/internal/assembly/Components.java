@@ -1,8 +1,8 @@
 package io.swarm4j.internal.assembly;
 
 import io.swarm4j.assembly.internal.ManagerAssembly;
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.Readmission;
-import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.internal.network.ManagerNetwork;
 import io.swarm4j.internal.records.Owners;
 import io.swarm4j.internal.records.Receipts;

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.workers;
 
+import io.swarm4j.internal.admission.CronCalendar;
 import io.swarm4j.internal.admission.WorkerCheck;
-import io.swarm4j.internal.cron.CronCalendar;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.DisconnectPolicy;
 import io.swarm4j.model.FeatureLevel;

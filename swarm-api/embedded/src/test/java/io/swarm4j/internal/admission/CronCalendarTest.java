@@ -1,4 +1,4 @@
-package io.swarm4j.internal.cron;
+package io.swarm4j.internal.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

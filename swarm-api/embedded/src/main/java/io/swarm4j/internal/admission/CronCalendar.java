@@ -1,4 +1,4 @@
-package io.swarm4j.internal.cron;
+package io.swarm4j.internal.admission;
 
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.JobSchedule;

@@ -1,4 +1,4 @@
-package io.swarm4j.internal.cron;
+package io.swarm4j.internal.admission;
 
 import java.time.DayOfWeek;
 import java.time.LocalDate;
