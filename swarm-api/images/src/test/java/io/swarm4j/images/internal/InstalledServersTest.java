@@ -2,7 +2,6 @@ package io.swarm4j.images.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.swarm4j.ExecResult;
 import io.swarm4j.Logs;
@@ -17,6 +16,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.stream.LogEntry;
 import io.swarm4j.stream.LogQuery;
+import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,8 +40,8 @@ class InstalledServersTest {
 
   @BeforeAll
   static void needsTheServers() {
-    assumeTrue(has(new PostgresStandIn(), "postgres"), "PostgreSQL is not installed");
-    assumeTrue(has(new RedisStandIn(), "redis"), "neither Redis nor Valkey is installed");
+    Surroundings.require(has(new PostgresStandIn(), "postgres"), "PostgreSQL");
+    Surroundings.require(has(new RedisStandIn(), "redis"), "Redis or Valkey");
   }
 
   private static boolean has(StandIn standIn, String repository) {
