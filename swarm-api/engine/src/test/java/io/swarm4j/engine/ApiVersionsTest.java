@@ -166,11 +166,11 @@ class ApiVersionsTest {
       delimiter = '|',
       value = {
         "1.51 | application/json-seq | application/json",
-        "1.52 | */* | application/json",
+        "1.52 | */* | application/jsonl",
         "1.52 | application/json-seq | application/json-seq",
-        "1.52 | application/jsonl, application/x-ndjson | application/x-ndjson",
+        "1.52 | application/x-ndjson, application/jsonl | application/x-ndjson",
         "1.53 | application/json-seq;q=0.5, application/jsonl | application/jsonl",
-        "1.53 | application/jsonl;q=0 | application/json"
+        "1.53 | application/json-seq;q=0 | application/jsonl"
       })
   void eventsComeInTheFormatThatTheClientAccepts(String version, String accept, String type) {
     Instant now = Instant.now();

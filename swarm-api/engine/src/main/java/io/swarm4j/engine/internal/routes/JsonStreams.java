@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,9 +21,7 @@ final class JsonStreams {
   private static final String LINES = "application/jsonl";
   private static final String SEQUENCE = "application/json-seq";
 
-  /** The formats, each with the minor version that has added it. */
-  private static final Map<String, Integer> SINCE =
-      Map.of("application/x-ndjson", 52, SEQUENCE, 52, LINES, 53);
+  private static final Set<String> FORMATS = Set.of(LINES, "application/x-ndjson", SEQUENCE);
 
   private static final Pattern WEIGHT = Pattern.compile(";\\s*q=([01](\\.\\d{0,3})?)");
 
@@ -34,15 +33,15 @@ final class JsonStreams {
    * @param source writes one line at a time
    */
   static Response negotiated(Call call, Response.Source source) {
-    String chosen = "application/json";
+    boolean negotiates = call.version().hasAdditionsOf(52);
+    String chosen = negotiates ? LINES : "application/json";
     double best = 0;
     String accepted = Objects.requireNonNullElse(call.request().header("Accept"), "");
     for (String range : accepted.toLowerCase(Locale.ROOT).split(",", -1)) {
       String type = range.split(";", -1)[0].strip();
       Matcher given = WEIGHT.matcher(range);
       double weight = given.find() ? Double.parseDouble(given.group(1)) : 1;
-      Integer since = SINCE.get(type);
-      if (since != null && call.version().hasAdditionsOf(since) && weight > best) {
+      if (negotiates && FORMATS.contains(type) && weight > best) {
         chosen = type;
         best = weight;
       }
