@@ -44,7 +44,8 @@ module io.swarm4j.core {
       io.swarm4j.process,
       io.swarm4j.programs,
       io.swarm4j.scheduler,
-      io.swarm4j.server;
+      io.swarm4j.server,
+      io.swarm4j.spring;
   exports io.swarm4j.orchestrator to
       io.swarm4j,
       io.swarm4j.network,

@@ -1,5 +1,6 @@
 package io.swarm4j.model;
 
+import io.swarm4j.model.internal.Nearest;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -139,12 +140,22 @@ public final class LabelReader {
    */
   public void end() {
     for (String label : labels.keySet()) {
-      check.that(
-          !label.startsWith(prefix) || known.contains(label),
-          "labels." + label,
-          labels.get(label),
-          "no such label; there are " + known);
+      if (label.startsWith(prefix) && !known.contains(label)) {
+        check.that(
+            false,
+            "labels." + label,
+            labels.get(label),
+            "one of " + known + " in place of " + label + meant(label));
+      }
     }
     check.orThrow();
+  }
+
+  private String meant(String label) {
+    return Nearest.setting(
+            label.substring(prefix.length()),
+            known.stream().map(each -> each.substring(prefix.length())).toList())
+        .map(name -> "; did you mean " + prefix + name + "?")
+        .orElse("");
   }
 }

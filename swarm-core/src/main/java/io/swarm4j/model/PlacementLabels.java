@@ -1,6 +1,7 @@
 package io.swarm4j.model;
 
 import io.swarm4j.model.Affinity.Kind;
+import io.swarm4j.model.internal.Nearest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,7 +31,17 @@ public final class PlacementLabels {
 
   private static final String PREFIX = "swarm4j.placement.";
 
+  private static final List<String> ALL = List.of(NEAR, APART, TOPOLOGY, PREFER, PRIORITY);
+
   private PlacementLabels() {}
+
+  private static String meant(String key) {
+    return Nearest.setting(
+            key.substring(PREFIX.length()),
+            ALL.stream().map(each -> each.substring(PREFIX.length())).toList())
+        .map(name -> "; did you mean " + PREFIX + name + "?")
+        .orElse("");
+  }
 
   /** The labels that are no rules. */
   public static Map<String, String> others(Map<String, String> labels) {
@@ -63,10 +74,7 @@ public final class PlacementLabels {
               if (key.startsWith(PREFIX)) {
                 faults.add(
                     new Fault(
-                        Fault.Code.INVALID,
-                        "Labels",
-                        key,
-                        String.join(", ", NEAR, APART, TOPOLOGY, PREFER, PRIORITY)));
+                        Fault.Code.INVALID, "Labels", key, String.join(", ", ALL) + meant(key)));
               }
             }
           }

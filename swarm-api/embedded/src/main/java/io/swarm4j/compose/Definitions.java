@@ -4,7 +4,7 @@ import io.swarm4j.model.ConfigSpec;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.NetworkSpec;
 import io.swarm4j.model.SecretSpec;
-import io.swarm4j.text.internal.Nearest;
+import io.swarm4j.model.internal.Nearest;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.text.internal.Nearest;
+import io.swarm4j.model.internal.Nearest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

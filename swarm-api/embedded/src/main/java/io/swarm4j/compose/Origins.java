@@ -55,7 +55,7 @@ final class Origins {
   Value of(String faultPath) {
     String rest = faultPath.substring(faultPath.indexOf('.') + 1);
     while (true) {
-      int bracket = rest.endsWith("]") ? rest.lastIndexOf('[') : rest.length();
+      int bracket = rest.matches("(?s).*\\[[0-9]{1,9}]") ? rest.lastIndexOf('[') : rest.length();
       String component = rest.substring(0, bracket);
       List<Value> known = elements.getOrDefault(component, List.of());
       if (bracket < rest.length()) {

@@ -1,8 +1,8 @@
 package io.swarm4j.compose;
 
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.internal.Nearest;
 import io.swarm4j.text.internal.AmbiguousNumbers;
-import io.swarm4j.text.internal.Nearest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -75,6 +75,7 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
           if (!number.matches()) {
             throw new IllegalArgumentException("is not a whole number; write one such as 3");
           }
+          warnIfAmbiguous(text);
           return Long.parseLong(number.group(1));
         });
   }

@@ -1,6 +1,6 @@
 package io.swarm4j.compose;
 
-import io.swarm4j.text.internal.Nearest;
+import io.swarm4j.model.internal.Nearest;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package io.swarm4j.internal;
 
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.text.internal.Nearest;
+import io.swarm4j.model.internal.Nearest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -37,6 +37,23 @@ class MisplacedKeysTest {
         .endsWith("did you mean " + place + "?");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "swarm4j.update.aproval: yes|did you mean swarm4j.update.approval?",
+        "swarm4j.placement.aprat: db|did you mean swarm4j.placement.apart?",
+        "swarm4j.placement.priority: 1.000|'1.000'",
+        "swarm4j.placement.near: db by=rack|rack",
+        "'swarm4j.update.before[a]': b|swarm4j.update.before[a]"
+      })
+  void aLabelThatCannotBeReadIsAFaultOfTheFile(String label, String message) {
+    assertThat(Yml.webFaults("deploy: {labels: {" + label + "}}"))
+        .singleElement()
+        .asString()
+        .contains("deploy.labels", message);
+  }
+
   @Test
   void extensionsAtTopLevelAreNamedUnlessTheyAreTemplates() {
     String services = "\nservices: {web: {image: i}}";
@@ -74,6 +91,7 @@ class MisplacedKeysTest {
       delimiter = '|',
       value = {
         "deploy: {replicas: 1.000}|1000",
+        "ulimits: {nofile: {soft: 1, hard: 4.000}}|4000",
         "deploy: {resources: {limits: {memory: 10.240m}}}|10240m",
         "volumes: [{type: tmpfs, target: /a, tmpfs: {size: 64.000k}}]|64000k"
       })

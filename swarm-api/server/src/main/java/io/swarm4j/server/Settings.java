@@ -1,8 +1,8 @@
 package io.swarm4j.server;
 
 import io.swarm4j.model.internal.Disclosure;
+import io.swarm4j.model.internal.Nearest;
 import io.swarm4j.store.seal.FileErrors;
-import io.swarm4j.text.internal.Nearest;
 import io.swarm4j.text.internal.TextFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

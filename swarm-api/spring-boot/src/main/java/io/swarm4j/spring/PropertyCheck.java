@@ -1,6 +1,6 @@
 package io.swarm4j.spring;
 
-import io.swarm4j.text.internal.Nearest;
+import io.swarm4j.model.internal.Nearest;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -67,7 +67,8 @@ final class PropertyCheck {
           Unread found = check(name, variables, variables || system);
           if (found != null) {
             unread.putIfAbsent(found.name, found);
-            if (namesOtherMembers(found, name, source, environment)) {
+            boolean ours = found.name.matches("(spring\\.(.*\\.)?)?" + ROOT + "\\..*");
+            if (ours && namesOtherMembers(found, name, source, environment)) {
               lostMembers.add(found);
             }
           }
@@ -91,7 +92,9 @@ final class PropertyCheck {
       }
     }
     int root = words.indexOf(ROOT);
-    if (root < 0 || root == words.size() - 1 || (root > 0 && !words.get(0).equals("spring"))) {
+    if (root < 0 || (root > 0 && !words.get(0).equals("spring"))) {
+      return outsideOfRoot(words, fromSystem);
+    } else if (root == words.size() - 1) {
       return null;
     }
     String key = String.join(".", words.subList(root + 1, words.size()));
@@ -105,6 +108,26 @@ final class PropertyCheck {
     return meant.isPresent() || !fromSystem
         ? new Unread(String.join(".", words), meant.orElse(null), fromSystem)
         : null;
+  }
+
+  /**
+   * A setting of a cluster below another key, as wrong indentation puts it, or below a misspelt
+   * root. It may be the application's own.
+   */
+  private static @Nullable Unread outsideOfRoot(List<String> words, boolean fromSystem) {
+    for (int i = 0; i < words.size() - 1; i++) {
+      String word = words.get(i);
+      if (word.equals("swarm") || Nearest.of(word, List.of(ROOT)).isPresent()) {
+        String key = String.join(".", words.subList(i + 1, words.size()));
+        boolean bound = i == 0 && Nearest.letters(word).equals(ROOT);
+        return KNOWN.stream()
+            .filter(known -> !bound && known.startsWith(CLUSTER) && binds(key, known, fromSystem))
+            .findFirst()
+            .map(known -> new Unread(String.join(".", words), known, fromSystem))
+            .orElse(null);
+      }
+    }
+    return null;
   }
 
   /** A list of one member does no harm by being ignored. */

@@ -47,7 +47,7 @@ public class SwarmAutoConfiguration {
     }
     Swarm.Builder builder =
         Swarm.builder()
-            .name(settings.name())
+            .name(settings.name().isBlank() ? "swarm" : settings.name())
             .managers(settings.managers())
             .workers(settings.workers())
             .publishOnLocalhost(settings.publishOnLocalhost());

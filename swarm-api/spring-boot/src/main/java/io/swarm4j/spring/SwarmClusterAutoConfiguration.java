@@ -6,10 +6,12 @@ import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Fault.Code;
+import io.swarm4j.model.InvalidSpecException;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -98,6 +100,10 @@ class SwarmClusterAutoConfiguration {
       LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
           .warn("a SwarmCustomizer has no effect on a cluster: use a Consumer<SwarmNodeBuilder>");
     }
+    if (beans.getBean(Environment.class).containsProperty("swarm4j.name")) {
+      LoggerFactory.getLogger(SwarmClusterAutoConfiguration.class)
+          .warn("swarm4j.name has no effect on a cluster; did you mean swarm4j.cluster.hostname?");
+    }
     SwarmNodeBuilder builder =
         SwarmNode.builder(Objects.requireNonNull(swarm.dataDirectory()))
             .publishOnLocalhost(swarm.publishOnLocalhost());
@@ -111,7 +117,13 @@ class SwarmClusterAutoConfiguration {
       builder.addRuntime((node, time, loop) -> new StartingApplication(lifecycle::hasStarted));
     }
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
-    return builder.start();
+    try {
+      return builder.start();
+    } catch (InvalidSpecException refused) { // the start tells an address from an interface
+      boolean own =
+          refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));
+      throw own ? named("advertise", refused) : refused;
+    }
   }
 
   private static void check(SwarmProperties swarm, ClusterProperties cluster) {
@@ -141,28 +153,39 @@ class SwarmClusterAutoConfiguration {
   }
 
   private static void apply(ClusterProperties cluster, SwarmNodeBuilder builder) {
-    if (cluster.dnsName() != null) {
-      builder.members(cluster.dnsName(), Objects.requireNonNull(cluster.expected()));
-    } else {
-      builder.members(cluster.members());
+    if (cluster.dnsName() == null) {
+      set("members", cluster.members(), builder::members);
     }
-    builder.secret(
-        Objects.requireNonNull(cluster.secret()), cluster.acceptedSecrets().toArray(String[]::new));
-    if (cluster.id() != null && !cluster.id().isEmpty()) {
-      builder.clusterId(cluster.id());
+    set(
+        "dns-name",
+        cluster.dnsName(),
+        name -> builder.members(name, Objects.requireNonNull(cluster.expected())));
+    set(
+        "secret",
+        cluster.secret(),
+        secret -> builder.secret(secret, cluster.acceptedSecrets().toArray(String[]::new)));
+    set("id", cluster.id(), builder::clusterId);
+    set("listen", cluster.listen(), builder::listen);
+    set("advertise", cluster.advertise(), builder::advertise);
+    set("hostname", cluster.hostname(), builder::hostname);
+    set("failover", cluster.failover(), builder::failover);
+  }
+
+  /** Passes a property on if it is given. A refusal names it, and not only the builder's method. */
+  private static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
+    try {
+      if (value != null) {
+        setter.accept(value);
+      }
+    } catch (InvalidSpecException refused) {
+      throw named(name, refused);
     }
-    if (cluster.listen() != null) {
-      builder.listen(cluster.listen());
-    }
-    if (cluster.advertise() != null) {
-      builder.advertise(cluster.advertise());
-    }
-    if (cluster.hostname() != null) {
-      builder.hostname(cluster.hostname());
-    }
-    if (cluster.failover() != null) {
-      builder.failover(cluster.failover());
-    }
+  }
+
+  private static InvalidSpecException named(String name, InvalidSpecException refused) {
+    String property = ClusterProperties.PREFIX + "." + name;
+    return new InvalidSpecException(
+        refused.faults().stream().map(fault -> fault.under(property)).toList());
   }
 
   /** The cluster's swarm, which ends with the member. */

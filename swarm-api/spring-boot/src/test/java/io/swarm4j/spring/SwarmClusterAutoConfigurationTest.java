@@ -23,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -122,6 +123,12 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.secret=too short|at least 16 characters",
         "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
         "swarm4j.cluster.id=shop|ClusterId",
+        "swarm4j.cluster.id=shop|swarm4j.cluster.id",
+        "swarm4j.cluster.advertise=a b|swarm4j.cluster.advertise",
+        "swarm4j.cluster.listen=127.0.0.1:port|swarm4j.cluster.listen",
+        "swarm4j.cluster.members=127.0.0.1:port|swarm4j.cluster.members",
+        "swarm4j.cluster.accepted-secrets=too short|swarm4j.cluster.secret",
+        "swarm4j.cluster.failover=1ms|swarm4j.cluster.failover",
         "swarm4j.data-directory=|swarm4j.data-directory",
         "swarm4j.workers=2|swarm4j.workers"
       })
@@ -164,14 +171,35 @@ class SwarmClusterAutoConfigurationTest {
             "swarm4j.worker=2",
             "swarm4j.secret=" + SECRET,
             "swarm4j.members=a",
+            "server.swarm4j.cluster.members=a,b,c",
+            "swarm.cluster.dns-name=shop",
+            "swarm.name=of another library",
             "swarm4j.publishOnLocalhost=false")
         .close();
 
     assertThat(log.getAll())
         .contains(
             "swarm4j.worker; did you mean swarm4j.workers?",
+            "server.swarm4j.cluster.members; did you mean swarm4j.cluster.members?",
+            "swarm.cluster.dns-name; did you mean swarm4j.cluster.dns-name?",
             "swarm4j.secret; did you mean swarm4j.cluster.secret?")
-        .doesNotContain(SECRET, "unknown property swarm4j.publish");
+        .doesNotContain(SECRET, "unknown property swarm4j.publish", "swarm.name");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"name", "data-directory"})
+  void anEmptyPropertyOfAnEmbeddedSwarmHasItsDefault(String name) {
+    try (var context = start("swarm4j." + name + "=${A_VARIABLE_THAT_IS_NOT_SET:}")) {
+      assertThat(context.getBean(Swarm.class).name()).isEqualTo("swarm");
+      assertThat(context.getBean(SwarmProperties.class).dataDirectory()).isNull();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"managers=", "workers=1.000", "publish-on-localhost="})
+  void aNumberOrFlagThatCannotBeReadIsNamed(String setting) {
+    assertThatThrownBy(() -> start("swarm4j." + setting))
+        .hasStackTraceContaining("'swarm4j." + setting.substring(0, setting.indexOf('=')) + "'");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal.routes;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.model.MovePolicy;
 import io.swarm4j.model.ScopePolicy;
+import io.swarm4j.model.internal.Nearest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the parts of a policy, such as {@code ports=80,8000-8999}. */
 final class PolicyText {
+  private static final List<String> PARTS =
+      List.of("ports", "images", "nodes", "constraints", "local-data");
+
   private PolicyText() {}
 
   /** The same policy with some parts replaced; an empty value inherits that part. */
@@ -28,7 +32,12 @@ final class PolicyText {
             case "local-data" -> policy.withLocalData(localData(value, setting));
             default ->
                 throw invalid(
-                    setting, "PART=VALUE for one of ports, images, nodes, constraints, local-data");
+                    setting,
+                    "PART=VALUE for one of "
+                        + String.join(", ", PARTS)
+                        + Nearest.setting(parts[0], PARTS)
+                            .map(near -> "; did you mean " + near + "?")
+                            .orElse(""));
           };
     }
     return policy;

@@ -1,4 +1,4 @@
-package io.swarm4j.text.internal;
+package io.swarm4j.model.internal;
 
 import java.util.Collection;
 import java.util.LinkedHashMap;
