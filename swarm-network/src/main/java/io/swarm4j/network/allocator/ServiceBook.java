@@ -5,6 +5,7 @@ import io.swarm4j.model.Endpoint.VirtualIp;
 import io.swarm4j.model.EndpointSpec.EndpointMode;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Ip;
+import io.swarm4j.model.Node;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
@@ -20,6 +21,7 @@ import io.swarm4j.store.State;
 import io.swarm4j.store.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -104,6 +106,20 @@ final class ServiceBook {
     return shortage;
   }
 
+  /** A port that the swarm chooses is none on which a node listens. */
+  private static Set<PortKey> withPortsOfNodes(State state, ServiceSpec spec, Set<PortKey> spoken) {
+    if (spec.endpoint().ports().stream().noneMatch(port -> port.published() == 0)) {
+      return spoken;
+    }
+    Set<PortKey> all = new HashSet<>(spoken);
+    for (Node node : state.nodes()) {
+      for (int port : node.description().reservedPorts()) {
+        all.add(new PortKey(PortSpec.Protocol.TCP, port));
+      }
+    }
+    return all;
+  }
+
   private @Nullable Shortage tryAllocate(Transaction tx, Service service, Set<PortKey> spoken) {
     ServiceSpec spec = service.stable().spec(); // a held release changes no port or address
     State scope = tx.in(service.scope());
@@ -131,7 +147,8 @@ final class ServiceBook {
     List<PortSpec> granted = List.of();
     if (shortage == null) {
       List<PortSpec> before = ports.portsOf(service.id());
-      Assignment assignment = ports.assign(service.id(), spec.endpoint().ports(), spoken);
+      Assignment assignment =
+          ports.assign(service.id(), spec.endpoint().ports(), withPortsOfNodes(tx, spec, spoken));
       if (assignment instanceof Assignment.Granted all) {
         granted = all.ports();
         if (!before.equals(granted)) {
