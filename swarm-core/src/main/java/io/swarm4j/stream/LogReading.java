@@ -55,6 +55,7 @@ final class LogReading implements LogSubscription {
   private Timer wake = Timer.NONE;
   private @Nullable Instant wakeAt;
   private boolean pumping;
+  private boolean delivering;
   private long demand;
   private boolean begun;
   private boolean over;
@@ -300,12 +301,17 @@ final class LogReading implements LogSubscription {
       return;
     }
     Instant now = loop.now();
-    while (demand > 0 && !over) {
-      LogMerge.Next<LogFeed> next = merge.poll(now);
-      if (next == null) {
-        break;
+    delivering = true;
+    try {
+      while (demand > 0 && !over) {
+        LogMerge.Next<LogFeed> next = merge.poll(now);
+        if (next == null) {
+          break;
+        }
+        deliver(next.owner(), next.line());
       }
-      deliver(next.owner(), next.line());
+    } finally {
+      delivering = false;
     }
     if (over) {
       return;
@@ -362,11 +368,19 @@ final class LogReading implements LogSubscription {
 
   @Override
   public void request(long lines) {
+    if (loop.isCurrent() && delivering) { // a receiver may ask for one line at a time
+      addDemand(lines);
+      return;
+    }
     loop.execute(
         () -> {
-          demand = demand + lines < 0 ? Long.MAX_VALUE : demand + lines;
+          addDemand(lines);
           pump();
         });
+  }
+
+  private void addDemand(long lines) {
+    demand = demand + lines < 0 ? Long.MAX_VALUE : demand + lines;
   }
 
   @Override

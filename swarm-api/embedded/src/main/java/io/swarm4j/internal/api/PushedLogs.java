@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,9 +22,8 @@ final class PushedLogs implements LogReceiver, AutoCloseable {
   private final LogReceiver receiver;
   private final ConcurrentLinkedQueue<Runnable> calls = new ConcurrentLinkedQueue<>();
   private final SerialWork delivery;
-  private volatile @Nullable LogSubscription subscription;
+  private final LogPrefetch prefetch = new LogPrefetch();
   private volatile boolean closed;
-  private int taken;
 
   PushedLogs(Executor threads, LogReceiver receiver) {
     this.receiver = receiver;
@@ -33,16 +31,16 @@ final class PushedLogs implements LogReceiver, AutoCloseable {
   }
 
   void begin(LogSubscription begun) {
-    subscription = begun;
-    begun.request(QueuedLogs.AHEAD);
+    prefetch.begin(begun);
   }
 
   @Override
   public void entry(LogEntry entry) {
+    prefetch.arrived(entry);
     call(
         () -> {
           receiver.entry(entry);
-          taken();
+          prefetch.taken(entry);
         });
   }
 
@@ -76,20 +74,9 @@ final class PushedLogs implements LogReceiver, AutoCloseable {
     }
   }
 
-  private void taken() {
-    LogSubscription open = subscription;
-    if (++taken == QueuedLogs.AHEAD / 2 && open != null) {
-      open.request(taken);
-      taken = 0;
-    }
-  }
-
   @Override
   public void close() {
     closed = true;
-    LogSubscription open = subscription;
-    if (open != null) {
-      open.close();
-    }
+    prefetch.close();
   }
 }

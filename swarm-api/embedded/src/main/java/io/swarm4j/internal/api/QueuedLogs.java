@@ -17,11 +17,9 @@ import java.util.NoSuchElementException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** A pull subscription to task logs: a queue of lines with bounded prefetch. */
 final class QueuedLogs implements Logs, LogReceiver {
-  static final int AHEAD = 2048;
 
   /** How much virtual time a reader lets pass before it is certain that no line will come. */
   private static final Duration VIRTUAL_LIMIT = Duration.ofDays(1);
@@ -36,8 +34,7 @@ final class QueuedLogs implements Logs, LogReceiver {
   private ArrayDeque<LogEntry> own = new ArrayDeque<>();
 
   private final List<LogGap> gaps = new ArrayList<>();
-  private @Nullable LogSubscription subscription;
-  private int taken;
+  private final LogPrefetch prefetch = new LogPrefetch();
   private boolean over;
 
   /**
@@ -51,12 +48,12 @@ final class QueuedLogs implements Logs, LogReceiver {
   }
 
   void begin(LogSubscription begun) {
-    subscription = begun;
-    begun.request(AHEAD);
+    prefetch.begin(begun);
   }
 
   @Override
   public void entry(LogEntry entry) {
+    prefetch.arrived(entry);
     lock.lock();
     try {
       if (entries.isEmpty()) {
@@ -136,11 +133,7 @@ final class QueuedLogs implements Logs, LogReceiver {
       throw new NoSuchElementException("there are no more lines");
     }
     LogEntry entry = own.remove();
-    LogSubscription open = subscription;
-    if (++taken == AHEAD / 2 && open != null) {
-      open.request(taken);
-      taken = 0;
-    }
+    prefetch.taken(entry);
     return entry;
   }
 
@@ -156,10 +149,7 @@ final class QueuedLogs implements Logs, LogReceiver {
 
   @Override
   public void close() {
-    LogSubscription open = subscription;
-    if (open != null) {
-      open.close();
-    }
+    prefetch.close();
     finish();
   }
 }
