@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.compose.ComposeOptions;
+import io.swarm4j.model.ConfigReference;
 import io.swarm4j.model.ConfigSpec;
+import io.swarm4j.model.Payload;
+import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.ScopePolicy;
 import io.swarm4j.model.ScopeQuota;
 import io.swarm4j.model.ScopeQuota.Resource;
@@ -15,6 +18,7 @@ import io.swarm4j.sim.SimulatedRuntime;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +42,7 @@ class ScopePolicyTest {
   private final Swarm acme = root.scopes().create("acme", ScopeQuota.NONE);
 
   private static SimulatedRuntime listeningOn8443(SimulatedRuntime runtime) {
-    runtime.describeAs(runtime.describe().withReservedPorts(List.of(8443)));
+    runtime.describeAs(runtime.describe().withReservedPorts(List.of(8443, 30_000)));
     return runtime;
   }
 
@@ -112,6 +116,33 @@ class ScopePolicyTest {
         .filter(Task::isDesiredAlive)
         .map(task -> root.view().node(task.nodeId()).hostname())
         .toList();
+  }
+
+  @Test
+  void aFreePortIsNoneOnWhichANodeListens() {
+    acme.services().create(WEB.withPort(0, 80));
+
+    assertThat(hosts()).hasSize(1);
+    assertThat(acme.services().get("web").endpoint().ports())
+        .extracting(PortSpec::published)
+        .containsExactly(30_001);
+  }
+
+  @Test
+  void aTemplateCountsWithWhatItExpandsTo() {
+    acme.secrets().create(SecretSpec.of("key", "x".repeat(100_000)));
+    Payload text = Payload.of("{{secret \"key\"}}".repeat(30));
+    acme.configs().create(new ConfigSpec("many", Map.of(), text, true));
+    ServiceSpec web = WEB.withSecret("key").withReplicas(2);
+    acme.services()
+        .create(
+            web.withTask(
+                web.task()
+                    .withContainer(
+                        web.task().container().withConfigs(List.of(ConfigReference.of("many"))))));
+
+    assertThatThrownBy(() -> acme.services().scale("web", 10))
+        .hasMessageContainingAll("16 MiB", "copies");
   }
 
   @Test

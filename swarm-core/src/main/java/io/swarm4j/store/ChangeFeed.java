@@ -2,6 +2,8 @@ package io.swarm4j.store;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.model.ScopeId;
+import io.swarm4j.store.internal.Footprint;
+import io.swarm4j.store.internal.HeapShare;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,8 +24,11 @@ import org.slf4j.LoggerFactory;
 public final class ChangeFeed implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
 
-  /** What is kept may take up about as many bytes: a hundred thousand changes of tasks. */
-  private static final long KEPT_BYTES = 64L << 20;
+  /**
+   * What is kept may take up about as many bytes: a hundred thousand changes of tasks, if the heap
+   * is large.
+   */
+  private static final long KEPT_BYTES = HeapShare.of(12, 4L << 20, 64L << 20);
 
   /** What is older than this takes up no more than {@link #OLD_BYTES}. */
   private static final Duration KEPT_TIME = Duration.ofMinutes(5);
@@ -32,9 +37,6 @@ public final class ChangeFeed implements AutoCloseable {
 
   /** About what the views of a commit do not share with those of the next. */
   private static final int BYTES_OF_COMMIT = 1024;
-
-  /** About what a change takes up, aside of payloads and texts. */
-  private static final int BYTES_OF_CHANGE = 640;
 
   private final Object lock = new Object();
   private final List<Watch> watches = new ArrayList<>();
@@ -197,7 +199,12 @@ public final class ChangeFeed implements AutoCloseable {
   private static long weight(Commit commit) {
     long bytes = BYTES_OF_COMMIT;
     for (Change change : commit.changes()) {
-      bytes += BYTES_OF_CHANGE + Payloads.bytes(change);
+      // What a change leads to is in the state, or counts when it is replaced in turn.
+      long own =
+          change.before() == null
+              ? Footprint.of(change.after())
+              : Footprint.beyond(change.before(), change.after());
+      bytes += Math.max(Footprint.TASK_BYTES, own);
     }
     return bytes;
   }

@@ -9,6 +9,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
+import io.swarm4j.store.internal.Footprint;
 import java.util.List;
 import java.util.Map;
 
@@ -16,6 +17,8 @@ import java.util.Map;
  * What is large in the state: contents of secrets, configs and records, and texts that users give.
  */
 final class Payloads {
+
+  private static final int LARGE = 16 << 10;
 
   private Payloads() {}
 
@@ -29,8 +32,16 @@ final class Payloads {
     return object instanceof Secret secret ? secret.spec().data().size() : 0;
   }
 
-  /** About as many bytes as a change brings that the state before did not have. */
+  /**
+   * What a change weighs while it waits for the history: the bytes that it brings, or a share of a
+   * large object that it holds on to.
+   */
   static long bytes(Change change) {
+    long held = Footprint.of(change.before() == null ? change.after() : change.before());
+    return Math.max(brought(change), held < LARGE ? 0 : held / 4);
+  }
+
+  private static long brought(Change change) {
     long bytes = bytes(change.latest());
     if (change.after() instanceof Service service) {
       boolean same = change.before() instanceof Service was && was.spec().equals(service.spec());

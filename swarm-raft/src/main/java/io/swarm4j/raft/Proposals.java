@@ -2,6 +2,7 @@ package io.swarm4j.raft;
 
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.store.LogEntry;
+import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.store.seal.Seal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,12 +34,19 @@ final class Proposals {
   /** Full batches on their way at the same time; another one waits. */
   private static final int MAX_IN_FLIGHT = 8;
 
+  /**
+   * Bytes on their way from which another batch waits, and bytes in the queue from which further
+   * entries wait as objects, which the state has anyway.
+   */
+  private static final long MAX_ENCODED = HeapShare.of(64, FULL_BYTES, 64 << 20);
+
   private final Function<Proposal, CompletionStage<Boolean>> sender;
   private final Seal seal;
   private final Runnable onFailure;
   private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
   private int queuedChanges;
-  private int queuedBytes;
+  private long queuedBytes;
+  private long bytesInFlight;
   private int inFlight;
   private boolean sending;
   private long term = -1;
@@ -75,6 +83,7 @@ final class Proposals {
       queuedChanges = 0;
       queuedBytes = 0;
       inFlight = 0;
+      bytesInFlight = 0;
       term = newTerm;
     }
     fail(dropped, why, cause);
@@ -94,18 +103,18 @@ final class Proposals {
     if (bytes.length > MAX_LENGTH) {
       return refuse(entry, bytes.length);
     }
-    Waiting waiting = new Waiting(entry, bytes, new CompletableFuture<>());
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     synchronized (this) {
       if (entry.term() != term) {
         return CompletableFuture.failedFuture(
             new UnavailableException("this manager does not lead in term " + entry.term()));
       }
-      queue.add(waiting);
+      queue.add(new Waiting(entry, bytes.length, queuedBytes < MAX_ENCODED ? bytes : null, done));
       queuedChanges += entry.size();
       queuedBytes += bytes.length;
     }
     send();
-    return waiting.done;
+    return done;
   }
 
   /** Its proposer builds on it already, and has to begin anew. */
@@ -142,7 +151,8 @@ final class Proposals {
   /** What is to be sent by the caller, and by no other thread meanwhile; null if nothing. */
   private synchronized @Nullable Load take() {
     boolean full = queuedChanges >= FULL_CHANGES || queuedBytes >= FULL_BYTES;
-    boolean free = inFlight == 0 || (full && inFlight < MAX_IN_FLIGHT);
+    boolean free =
+        inFlight == 0 || (full && inFlight < MAX_IN_FLIGHT && bytesInFlight < MAX_ENCODED);
     if (sending || queue.isEmpty() || !free) {
       return null;
     }
@@ -153,13 +163,14 @@ final class Proposals {
     int bytes = 0;
     for (Waiting next = queue.peek(); next != null; next = queue.peek()) {
       changes += next.entry.size();
-      bytes += next.bytes.length;
+      bytes += next.length;
       if (!taken.isEmpty() && (changes > FULL_CHANGES || bytes > FULL_BYTES)) {
         break;
       }
       queue.remove();
       queuedChanges -= next.entry.size();
-      queuedBytes -= next.bytes.length;
+      queuedBytes -= next.length;
+      bytesInFlight += next.length;
       taken.add(next);
     }
     return new Load(term, taken);
@@ -171,6 +182,7 @@ final class Proposals {
       synchronized (this) {
         if (term == load.term) {
           inFlight--;
+          bytesInFlight -= load.entries.stream().mapToLong(Waiting::length).sum();
         }
       }
       send();
@@ -192,7 +204,12 @@ final class Proposals {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  private record Waiting(LogEntry entry, byte[] bytes, CompletableFuture<@Nullable Void> done) {}
+  private record Waiting(
+      LogEntry entry, int length, byte @Nullable [] kept, CompletableFuture<@Nullable Void> done) {
+    byte[] bytes() {
+      return kept == null ? Batch.encode(entry) : kept;
+    }
+  }
 
   private record Load(long term, List<Waiting> entries) {
 

@@ -4,6 +4,7 @@ import io.swarm4j.raft.internal.jvm.JvmRpcType;
 import io.swarm4j.raft.internal.jvm.JvmServers;
 import io.swarm4j.raft.internal.ratis.CommitNotifier;
 import io.swarm4j.raft.internal.ratis.TlsProvider;
+import io.swarm4j.store.internal.HeapShare;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -124,7 +125,11 @@ final class RatisSettings {
 
   private static void memory(RaftProperties properties) {
     RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 8);
-    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
+    RaftServerConfigKeys.Log.setSegmentCacheSizeMax(
+        properties, SizeInBytes.valueOf(HeapShare.of(32, LARGEST_SEGMENT, 16 << 20)));
+    RaftServerConfigKeys.Log.setQueueByteLimit(
+        properties,
+        SizeInBytes.valueOf(HeapShare.of(16, MAX_ENTRY_LENGTH + MESSAGE_SLACK, 64 << 20)));
     // No request is ever repeated under the same number.
     RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
     RaftServerConfigKeys.Write.setByteLimit(properties, SizeInBytes.valueOf("64MB"));

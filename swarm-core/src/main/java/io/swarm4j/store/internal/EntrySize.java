@@ -5,6 +5,7 @@ import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.codec.EncodeBuffer;
 import io.swarm4j.store.codec.RecordCodec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,12 @@ public final class EntrySize {
     if (object instanceof Task task && ofContent(task.status()) == 0) {
       return TASK_BYTES;
     }
-    return object == null ? 0 : CODEC.encode(StoreObject.class, object).length;
+    if (object == null) {
+      return 0;
+    }
+    EncodeBuffer buffer = new EncodeBuffer();
+    CODEC.encode(StoreObject.class, object, buffer);
+    return buffer.size();
   }
 
   /** At least as many bytes as the error, its reason, the checks and the result of a task take. */

@@ -61,7 +61,7 @@ class NativeImageHintsTest {
   private static String hint(Class<?> type) {
     if (type.isRecord()) {
       return "\"allRecordComponents\": true, \"allDeclaredConstructors\": true,"
-          + " \"allDeclaredMethods\": true";
+          + " \"allDeclaredMethods\": true, \"allDeclaredFields\": true";
     }
     if (type.isEnum()) {
       return "\"allPublicFields\": true";

@@ -77,7 +77,8 @@ public final class AdmissionChain implements AutoCloseable {
     this.bytes =
         new StoredBytes(
             options.admission().stream().anyMatch(RestrictedProfile.class::isInstance),
-            HeapGuard.of(time));
+            HeapGuard.of(time),
+            StateCapacity.of(time));
   }
 
   /** Has {@code runner} run a request, as often as it takes to admit it. */

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
 
 /** Tells whether the heap is too full to store more. Thread-safe. */
 final class HeapGuard {
-  private static final double MAX_FOR_SCOPES = 0.7;
+  private static final double MAX_FOR_SCOPES = 0.8;
 
   /** The operator still has room when tenants are refused. */
   private static final double MAX_FOR_OPERATOR = 0.9;
@@ -75,10 +75,14 @@ final class HeapGuard {
       live = usage.getAsDouble();
     }
     if (live >= max) {
-      throw new ConflictException(
-          "the manager's memory is nearly full, so it stores nothing more; remove services, configs,"
-              + " secrets or records, or have the operator give the managers a larger heap");
+      throw full();
     }
+  }
+
+  static ConflictException full() {
+    return new ConflictException(
+        "the manager's memory is nearly full, so it stores nothing more; remove services, configs,"
+            + " secrets or records, or have the operator give the managers a larger heap");
   }
 
   /** The heap's pools for long-lived objects, looked up at first use. */

@@ -8,6 +8,7 @@ import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VersionedPayload;
@@ -43,15 +44,22 @@ final class StoredBytes {
 
   private record Size(WeakReference<StoreObject> object, long bytes) {}
 
+  private record Expansion(WeakReference<ServiceSpec> spec, List<Id> payloads, long bytes) {}
+
   private final boolean restricted;
   private final HeapGuard heap;
+  private final StateCapacity capacity;
 
   /** The sizes of large objects, which are not encoded again for each request. */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
 
-  StoredBytes(boolean restricted, HeapGuard heap) {
+  /** What templates add to the files of a task, which is costly to find out. */
+  private final Map<Id, Expansion> expansions = new ConcurrentHashMap<>();
+
+  StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity) {
     this.restricted = restricted;
     this.heap = heap;
+    this.capacity = capacity;
   }
 
   /**
@@ -64,19 +72,33 @@ final class StoredBytes {
         byScope.computeIfAbsent(change.latest().scope(), any -> new ArrayList<>()).add(change);
       }
     }
-    byScope.forEach(
-        (name, own) -> {
-          if (own.stream().anyMatch(change -> change.after() != null)) {
-            heap.requireRoom(
-                name,
-                () ->
-                    own.stream().mapToLong(each -> size(each.after()) - size(each.before())).sum());
-            Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
-            if (scope != null) {
-              check(whole, scope, own);
-            }
-          }
-        });
+    byScope.forEach((name, own) -> check(whole, name, own));
+  }
+
+  private void check(State whole, String name, List<Change> own) {
+    if (own.stream().allMatch(change -> change.after() == null)) {
+      return;
+    }
+    List<Change> growing = own.stream().filter(change -> !scalesDown(change)).toList();
+    boolean onlyScalesDown = growing.stream().allMatch(change -> change.after() == null);
+    Scope scope = name.isEmpty() ? null : whole.scopeNamed(name);
+    if (!onlyScalesDown) {
+      if (scope != null) {
+        check(whole, scope, growing);
+      }
+      heap.requireRoom(
+          name,
+          () -> growing.stream().mapToLong(each -> size(each.after()) - size(each.before())).sum());
+    }
+    if (scope != null) {
+      capacity.requireRoom(whole, name, own, onlyScalesDown);
+    }
+  }
+
+  private static boolean scalesDown(Change change) {
+    return change.before() instanceof Service was
+        && change.after() instanceof Service now
+        && RestrictedProfile.onlyShrinks(was.spec(), now.spec());
   }
 
   private static boolean isCounted(StoreObject object) {
@@ -86,7 +108,7 @@ final class StoredBytes {
         || (object instanceof StoredRecord record && !record.isReserved());
   }
 
-  /** Whoever is out of room can still remove, scale down, cancel, promote and abort. */
+  /** Whoever is out of room can still remove, cancel, promote and abort. */
   private static boolean isAlwaysAllowed(Change change) {
     if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {
       return now.value().size() == was.value().size();
@@ -100,7 +122,6 @@ final class StoredBytes {
             && was.stable().spec().task().equals(now.spec().task());
     return now.isRemoved()
         || aborts
-        || RestrictedProfile.onlyShrinks(was.spec(), now.spec())
         || (was.specVersion() == now.specVersion() && iteration(was) == iteration(now));
   }
 
@@ -169,17 +190,40 @@ final class StoredBytes {
     return bytes;
   }
 
-  private static long copies(State whole, @Nullable StoreObject object) {
+  private long copies(State whole, @Nullable StoreObject object) {
     if (!(object instanceof Service service) || service.isRemoved()) {
       return 0;
     }
     long each = 0;
+    List<VersionedPayload> payloads = new ArrayList<>();
     for (PayloadReference reference : service.spec().task().container().payloads()) {
       VersionedPayload payload = VersionedNames.payload(whole.in(service.scope()), reference);
-      each += payload == null ? 0 : Math.max(PAGE, payload.data().size());
+      if (payload != null) {
+        each += Math.max(PAGE, payload.data().size());
+        payloads.add(payload);
+      }
     }
+    each += ofTemplates(whole, service, payloads);
     return each == 0
         ? 0
         : QuotaAmounts.product(Math.max(1, QuotaUsage.tasks(whole, service)), each);
+  }
+
+  private long ofTemplates(State whole, Service service, List<VersionedPayload> payloads) {
+    List<VersionedPayload> templates =
+        payloads.stream().filter(VersionedPayload::templated).toList();
+    if (templates.isEmpty()) {
+      return 0;
+    }
+    List<Id> ids = payloads.stream().map(payload -> ((StoreObject) payload).id()).toList();
+    Expansion known = expansions.get(service.id());
+    if (known != null && known.spec().refersTo(service.spec()) && known.payloads().equals(ids)) {
+      return known.bytes();
+    }
+    long bytes =
+        new TemplateCheck(whole.in(service.scope())).growthOfFiles(service.spec(), templates);
+    expansions.values().removeIf(each -> each.spec().refersTo(null));
+    expansions.put(service.id(), new Expansion(new WeakReference<>(service.spec()), ids, bytes));
+    return bytes;
   }
 }

@@ -24,7 +24,7 @@ class HeapGuardTest {
 
   @Test
   void tenantsAreRefusedBeforeTheOperatorAndUntilThereIsRoom() {
-    live = 0.8;
+    live = 0.85;
     guard.requireRoom("", () -> HEAP / 100);
     assertThatThrownBy(() -> guard.requireRoom("acme", () -> HEAP / 100))
         .hasMessageContaining("nearly full");
