@@ -1,5 +1,6 @@
 package io.swarm4j.engine.http;
 
+import io.swarm4j.store.internal.HeapShare;
 import java.time.Duration;
 
 /**
@@ -20,9 +21,15 @@ public record HttpLimits(
     int connections,
     long heldBytes) {
 
-  /** 16 KiB, 4 MiB, 30 s, 10 min, 8192, 32 MiB. */
+  /** 16 KiB, 4 MiB, 30 s, 10 min, 8192, and 32 MiB, or down to 8 MiB in a small heap. */
   public static final HttpLimits DEFAULT =
-      new HttpLimits(16 << 10, 4 << 20, Duration.ofSeconds(30), Duration.ofMinutes(10), 8192);
+      new HttpLimits(
+          16 << 10,
+          4 << 20,
+          Duration.ofSeconds(30),
+          Duration.ofMinutes(10),
+          8192,
+          HeapShare.of(16, 8 << 20, 32 << 20));
 
   /** With room for eight of the largest bodies. */
   public HttpLimits(

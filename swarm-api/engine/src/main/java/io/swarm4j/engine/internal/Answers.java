@@ -5,6 +5,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.json.Json;
+import java.util.List;
+import java.util.function.Function;
 
 /** Factories for the common responses of the Engine API. */
 public final class Answers {
@@ -16,6 +18,16 @@ public final class Answers {
 
   public static Response json(int status, JsonNode tree) {
     return Response.of(status, "application/json", Json.bytes(tree));
+  }
+
+  /** An array of objects that may be large; {@code form} is called later, on any thread. */
+  public static <T> Response list(List<T> items, Function<T, ? extends JsonNode> form) {
+    return texts(items, item -> Json.bytes(form.apply(item)));
+  }
+
+  /** The same for elements that are text already, with a line end. */
+  public static <T> Response texts(List<T> items, Function<T, byte[]> form) {
+    return JsonArrayStream.of(items, form);
   }
 
   /** Lines for people. */

@@ -3,6 +3,7 @@ package io.swarm4j.engine.json;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.io.SerializedString;
@@ -17,6 +18,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.swarm4j.model.Fault;
 import io.swarm4j.model.Meta;
+import io.swarm4j.store.internal.HeapShare;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +30,10 @@ import org.jspecify.annotations.Nullable;
 /** Reads and writes JSON text, and the forms that all objects of the Engine API share. */
 public final class Json {
   private static final int DEEPEST = 64;
+
+  /** Of a request. A short value takes twenty times its text in a tree. */
+  private static final long MAX_TOKENS = HeapShare.of(1024, 100_000, Integer.MAX_VALUE);
+
   private static final ObjectMapper MAPPER =
       JsonMapper.builder(
               com.fasterxml.jackson.core.JsonFactory.builder()
@@ -45,7 +51,25 @@ public final class Json {
    * @throws MalformedRequestException if the text is not one, with the place where it goes wrong
    */
   public static Fields read(byte[] text) {
+    if (text.length > MAX_TOKENS && hasTooManyTokens(text)) {
+      throw refuse(
+          "body",
+          text.length + " bytes",
+          "at most " + MAX_TOKENS + " names and values, which is what this manager's heap takes");
+    }
     return Fields.root(parse(text, "body"));
+  }
+
+  private static boolean hasTooManyTokens(byte[] text) {
+    try (JsonParser parser = MAPPER.createParser(text)) {
+      long count = 0;
+      while (count <= MAX_TOKENS && parser.nextToken() != null) {
+        count++;
+      }
+      return count > MAX_TOKENS;
+    } catch (IOException malformed) {
+      return false; // parsing names the place
+    }
   }
 
   /**

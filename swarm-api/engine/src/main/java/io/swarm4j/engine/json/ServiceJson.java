@@ -2,10 +2,7 @@ package io.swarm4j.engine.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
-import io.swarm4j.model.Task;
-import io.swarm4j.model.TaskState;
 import io.swarm4j.model.UpdateStatus;
 import io.swarm4j.store.View;
 import java.time.Instant;
@@ -58,32 +55,5 @@ public final class ServiceJson {
 
   private static String state(UpdateStatus.State state) {
     return state.name().toLowerCase(java.util.Locale.ROOT);
-  }
-
-  /** As Docker counts: tasks of a lost node that are to end still run. */
-  static ObjectNode counts(Service service, View view) {
-    int running = 0;
-    int desired = 0;
-    int complete = 0;
-    int iteration = service.job() == null ? 0 : service.job().iteration();
-    for (Task task : view.tasksOf(service.id())) {
-      boolean current = !service.spec().mode().isJob() || task.iteration() == iteration;
-      if (task.state() == TaskState.RUNNING && current) {
-        running++;
-      }
-      if (!task.desiredState().isAfter(TaskState.COMPLETE) && current) {
-        desired += task.state().isTerminal() ? 0 : 1;
-      }
-      complete += task.state() == TaskState.COMPLETE && current ? 1 : 0;
-    }
-    if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
-      desired = replicated.replicas();
-    } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
-      desired = job.maxConcurrent(); // also once it is over
-    }
-    return Json.object()
-        .put("RunningTasks", running)
-        .put("DesiredTasks", desired)
-        .put("CompletedTasks", complete);
   }
 }

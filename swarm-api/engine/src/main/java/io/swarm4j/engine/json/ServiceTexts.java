@@ -1,9 +1,11 @@
 package io.swarm4j.engine.json;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import io.swarm4j.engine.internal.ServiceCounts;
 import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceId;
 import io.swarm4j.store.View;
+import java.lang.ref.SoftReference;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -17,7 +19,9 @@ public final class ServiceTexts {
   private static final byte[] STATUS =
       ",\"ServiceStatus\":".getBytes(java.nio.charset.StandardCharsets.UTF_8);
 
-  private View writtenFor = View.EMPTY;
+  /** Soft, since it holds on to secrets and configs that were removed since. */
+  private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
+
   private Map<ServiceId, Text> texts = new HashMap<>();
 
   /** A service and its JSON, without the brace at the end. */
@@ -38,7 +42,7 @@ public final class ServiceTexts {
       out.write(text(service, view));
       if (counts) {
         out.write(STATUS);
-        out.write(strip(Json.bytes(ServiceJson.counts(service, view)), 1));
+        out.write(strip(Json.bytes(ServiceCounts.of(service, view)), 1));
       }
       out.append('}');
       if (rest.hasNext()) {
@@ -61,12 +65,13 @@ public final class ServiceTexts {
 
   /** Drops what holds ids of networks, secrets and configs that changed, and removed services. */
   private void forget(View view) {
-    if (!view.sharesReferencesWith(writtenFor)) {
+    View former = writtenFor.get();
+    if (former == null || !view.sharesReferencesWith(former)) {
       texts = new HashMap<>();
     } else {
       texts.keySet().removeIf(id -> view.service(id) == null);
     }
-    writtenFor = view.referencesOnly();
+    writtenFor = new SoftReference<>(view.referencesOnly());
   }
 
   private static byte[] strip(byte[] json, int end) {

@@ -1,5 +1,6 @@
 package io.swarm4j.engine.json;
 
+import com.fasterxml.jackson.core.SerializableString;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -23,7 +24,10 @@ import java.util.Map;
  * Not thread-safe.
  */
 public final class TaskJson {
+  private static final int MAX_REMEMBERED_CHARS = 256 << 10;
+
   private final View view;
+  private int room = MAX_REMEMBERED_CHARS;
   private final Map<SpecKey, RawValue> specs = new HashMap<>();
   private final Map<NetworkId, RawValue> networks = new HashMap<>();
 
@@ -40,11 +44,9 @@ public final class TaskJson {
   ObjectNode write(Task task, String remark) {
     ObjectNode node = Json.stored(task.id(), task.meta());
     node.putObject("Labels");
-    node.putRawValue(
-        "Spec",
-        specs.computeIfAbsent(
-            new SpecKey(task.serviceId(), task.specVersion()),
-            key -> Json.finished(spec(view.specOf(task)))));
+    SpecKey key = new SpecKey(task.serviceId(), task.specVersion());
+    RawValue known = specs.get(key);
+    node.putRawValue("Spec", known != null ? known : remember(specs, key, spec(view.specOf(task))));
     node.put("ServiceID", task.serviceId().toString());
     if (task.slot() instanceof SlotKey.Numbered slot) {
       node.put("Slot", slot.number());
@@ -102,14 +104,29 @@ public final class TaskJson {
     ObjectNode node = Json.object();
     Network network = place.network();
     if (network != null) {
+      RawValue known = networks.get(network.id());
       node.putRawValue(
           "Network",
-          networks.computeIfAbsent(
-              network.id(), id -> Json.finished(NetworkJson.attached(network))));
+          known != null ? known : remember(networks, network.id(), NetworkJson.attached(network)));
     }
     ArrayNode addresses = node.putArray("Addresses");
     place.addresses().forEach(address -> addresses.add(address.toString()));
     return node;
+  }
+
+  private <K> RawValue remember(Map<K, RawValue> texts, K key, ObjectNode tree) {
+    RawValue text = Json.finished(tree);
+    int length = ((SerializableString) text.rawValue()).charLength();
+    if (length > room) { // tasks of one service mostly follow each other
+      specs.clear();
+      networks.clear();
+      room = MAX_REMEMBERED_CHARS;
+    }
+    if (length <= room) {
+      room -= length;
+      texts.put(key, text);
+    }
+    return text;
   }
 
   private record SpecKey(ServiceId service, long version) {}

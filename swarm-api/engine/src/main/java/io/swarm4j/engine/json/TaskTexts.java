@@ -5,6 +5,8 @@ import io.swarm4j.event.Relocation;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.HeapShare;
+import java.lang.ref.SoftReference;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +16,11 @@ import java.util.Map;
  * tasks do not change in between. Thread-safe.
  */
 public final class TaskTexts {
-  private static final int MAX_BYTES = 16 << 20;
+  private static final long MAX_BYTES = HeapShare.of(32, 1 << 20, 16 << 20);
 
-  private View writtenFor = View.EMPTY;
+  /** Soft, since it holds on to secrets and configs that were removed since. */
+  private SoftReference<View> writtenFor = new SoftReference<>(View.EMPTY);
+
   private final Map<TaskId, Text> texts = new HashMap<>();
   private int bytes;
 
@@ -29,11 +33,12 @@ public final class TaskTexts {
 
   /** The array of some tasks of a view. */
   public synchronized byte[] list(List<Task> tasks, View view) {
-    if (bytes > MAX_BYTES || !view.sharesReferencesWith(writtenFor)) {
+    View former = writtenFor.get();
+    if (bytes > MAX_BYTES || former == null || !view.sharesReferencesWith(former)) {
       texts.clear();
       bytes = 0;
     }
-    writtenFor = view.referencesOnly();
+    writtenFor = new SoftReference<>(view.referencesOnly());
     TaskJson json = new TaskJson(view);
     ByteArrayBuilder out = new ByteArrayBuilder(1 << 12);
     out.append('[');

@@ -63,7 +63,7 @@ public final class Callers implements AutoCloseable {
     this.operator = operator;
     this.loop = seat.time().newLoop(name + "-callers");
     this.work = new BlockingWork(seat.time(), name + "-caller", loop);
-    this.tenants = new PerSwarm<>(seat, Tenants::new);
+    this.tenants = new PerSwarm<>(seat, swarm -> new Tenants(swarm, loop));
   }
 
   /** Answers a request in the scope and role of its credential; fails if that is not valid. */
@@ -105,19 +105,12 @@ public final class Callers implements AutoCloseable {
     }
     Tenant tenant = tenants.get().of(grant.identity().scope());
     tenant.requireRoom();
+    Duration delay = tenant.delay(request, seat.time().nanoTime());
     Runnable answered = tenant.opened();
-    return after(tenant.delay(seat.time().nanoTime()))
+    return after(delay)
         .thenCompose(
-            due ->
-                Actor.as(
-                    grant.identity().name(), () -> tenant.endpoint().answer(request, permission)))
-        .whenComplete(
-            (response, failure) -> {
-              answered.run();
-              if (failure == null && response.status() < 400) {
-                tenant.served(request, seat.time().nanoTime());
-              }
-            })
+            due -> Actor.as(grant.identity().name(), () -> tenant.answer(request, permission)))
+        .whenComplete((response, failure) -> answered.run())
         .thenApply(
             response ->
                 OpenStreams.observed(

@@ -2,10 +2,18 @@ package io.swarm4j.engine.internal.callers;
 
 import java.time.Duration;
 
-/** A token bucket that spaces the requests of one scope. Thread-safe. */
+/**
+ * A token bucket that spaces the requests of one scope, or the pieces of its streams. Thread-safe.
+ */
 final class RateLimiter {
   private static final Duration PER_REQUEST = Duration.ofMillis(2);
   private static final Duration PER_WRITE = Duration.ofMillis(48);
+
+  /** A line or a chunk of a stream: 20,000 a second. */
+  private static final Duration PER_PIECE = Duration.ofNanos(50_000);
+
+  private static final long NANOS_PER_BYTE_RECEIVED = 250; // 4 MB a second
+  private static final long NANOS_PER_BYTE_SENT = 62; // 16 MB a second
 
   /** The share of time that can be used at once. */
   private static final Duration BURST = Duration.ofSeconds(10);
@@ -19,7 +27,7 @@ final class RateLimiter {
 
   /** Counts a request, and returns how long it has to wait. */
   Duration acquire(long now) {
-    return Duration.ofNanos(Math.max(0, charge(PER_REQUEST, now) - BURST.toNanos()));
+    return charge(PER_REQUEST, now);
   }
 
   /** Counts a write that was carried out, for which later requests wait. */
@@ -27,9 +35,24 @@ final class RateLimiter {
     charge(PER_WRITE, now);
   }
 
-  private synchronized long charge(Duration cost, long now) {
+  /** Counts the bodies of a request and of its answer, for which later requests wait. */
+  void transferred(long received, long sent, long now) {
+    charge(Duration.ofNanos(received * NANOS_PER_BYTE_RECEIVED + sent * NANOS_PER_BYTE_SENT), now);
+  }
+
+  /** Counts a piece of a stream, and returns how long the next has to wait. */
+  Duration streamed(long bytes, long now) {
+    return charge(PER_PIECE.plusNanos(bytes * NANOS_PER_BYTE_SENT), now);
+  }
+
+  /** How long the next one would have to wait. */
+  Duration delay(long now) {
+    return charge(Duration.ZERO, now);
+  }
+
+  private synchronized Duration charge(Duration cost, long now) {
     long debt = Math.max(0, paidUntil - now) + cost.toNanos();
     paidUntil = now + debt;
-    return debt;
+    return Duration.ofNanos(Math.max(0, debt - BURST.toNanos()));
   }
 }

@@ -2,9 +2,11 @@ package io.swarm4j.engine.internal.callers;
 
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Request;
+import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
 import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Endpoint;
+import io.swarm4j.engine.internal.Permission;
 import io.swarm4j.engine.internal.routes.EventHub;
 import io.swarm4j.internal.Closeables;
 import io.swarm4j.internal.Host;
@@ -15,13 +17,20 @@ import io.swarm4j.store.ChangeFeed;
 import io.swarm4j.store.Commit;
 import io.swarm4j.store.Confinement;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.HeapShare;
+import io.swarm4j.time.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,16 +38,31 @@ import org.jspecify.annotations.Nullable;
  * costs nothing in the scopes that it does not concern. Thread-safe.
  */
 final class Tenants implements ChangeFeed.Listener, AutoCloseable {
-  private static final int MAX_OPEN = 256;
+  private static final int MAX_OPEN = (int) HeapShare.of(2 << 20, 64, 256);
+
+  /** Requests that are parsed or answered at a time, each with copies of what it is about. */
+  private static final int MAX_AT_WORK = (int) HeapShare.of(48 << 20, 2, 512);
+
+  /** After this time, a request no longer waits for others that block. */
+  private static final Duration TURN_TIMEOUT = Duration.ofSeconds(10);
+
+  /** A large request is refused rather than kept in memory for longer than this. */
+  private static final Duration MAX_DELAY_OF_LARGE = Duration.ofSeconds(2);
+
+  private static final int LARGE_BODY = 16 << 10;
   private static final Duration KEPT = Duration.ofHours(1);
 
   private final Swarm operator;
   private final Host whole;
+  private final Loop loop;
+  private final Semaphore turnsOfAll = new Semaphore(MAX_AT_WORK, true);
+  private final AtomicLong unsent = new AtomicLong();
   private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
   private AutoCloseable watch = () -> {};
   private boolean closed;
 
-  Tenants(Swarm operator) {
+  Tenants(Swarm operator, Loop loop) {
+    this.loop = loop;
     this.operator = operator;
     this.whole = Access.host(operator);
     follow();
@@ -100,13 +124,30 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     byScope.clear();
   }
 
+  private static <T> T inTurn(Semaphore turns, Supplier<T> work) {
+    boolean acquired = false;
+    try {
+      acquired = turns.tryAcquire(TURN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      return work.get();
+    } catch (InterruptedException closing) {
+      Thread.currentThread().interrupt();
+      throw new ApiException(503, "this manager is closing; try another one");
+    } finally {
+      if (acquired) {
+        turns.release();
+      }
+    }
+  }
+
   /** The endpoint of one scope, and how much its callers have open. */
-  static final class Tenant {
+  final class Tenant {
     private final @Nullable ScopeId id;
     private final Endpoint endpoint;
     private final ChangeFeed.Listener events;
     private final AtomicInteger open = new AtomicInteger();
     private final RateLimiter rate;
+    private final Bandwidth bandwidth = new Bandwidth(loop, unsent);
+    private final Semaphore turns = new Semaphore(MAX_AT_WORK / 2, true);
     private Instant used = Instant.MIN;
 
     private Tenant(Swarm confined, @Nullable ScopeId id) {
@@ -117,20 +158,52 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
     }
 
-    /** Counts a request, and returns how long it has to wait. The default scope has no limit. */
-    Duration delay(long now) {
-      return id == null ? Duration.ZERO : rate.acquire(now);
+    /**
+     * Counts a request, and returns how long it has to wait. The default scope has no limit.
+     *
+     * @throws ApiException 429
+     */
+    Duration delay(Request request, long now) {
+      Duration delay = id == null ? Duration.ZERO : rate.acquire(now);
+      if (request.body().length > LARGE_BODY && delay.compareTo(MAX_DELAY_OF_LARGE) > 0) {
+        throw new ApiException(
+            429,
+            "this scope sends more than its share of requests; try again in "
+                + (delay.toSeconds() + 1)
+                + " s");
+      }
+      return delay;
     }
 
-    /** Counts a request that has succeeded. */
-    void served(Request request, long now) {
-      if (!List.of("GET", "HEAD").contains(request.method())) {
+    /** Answers a request in its turn. Blocks. */
+    CompletionStage<Response> answer(Request request, Permission permission) {
+      if (id == null) {
+        return endpoint.answer(request, permission);
+      }
+      rate.transferred(request.body().length, 0, loop.nanoTime());
+      return inTurn(
+          turns,
+          () ->
+              inTurn(
+                  turnsOfAll,
+                  () ->
+                      endpoint
+                          .answer(request, permission)
+                          .thenApply(response -> served(request, response))));
+    }
+
+    private Response served(Request request, Response response) {
+      long now = loop.nanoTime();
+      if (response instanceof Response.Whole whole) {
+        rate.transferred(0, whole.body().length, now);
+      }
+      if (List.of("GET", "HEAD").contains(request.method())) {
+        return bandwidth.limit(response);
+      }
+      if (response.status() < 400) {
         rate.wrote(now);
       }
-    }
-
-    Endpoint endpoint() {
-      return endpoint;
+      return response;
     }
 
     /**

@@ -137,9 +137,8 @@ public final class ContainerRoutes {
             .limit(limit > 0 ? limit : Long.MAX_VALUE)
             .toList();
     boolean health = call.version().hasAdditionsOf(52);
-    return Answers.json(
-        Json.list(
-            found, task -> health ? withHealth(json.summary(task), task) : json.summary(task)));
+    return Answers.list(
+        found, task -> health ? withHealth(json.summary(task), task) : json.summary(task));
   }
 
   private static ObjectNode withHealth(ObjectNode summary, Task task) {

@@ -81,12 +81,13 @@ public final class NetworkRoutes {
                     !filters.has("dangling")
                         || filters.truth("dangling", true) == isDangling(network, swarm))
             .toList();
-    ArrayNode ours = Json.list(found, NetworkJson::write);
     LocalEngine engine = access.engine();
     return engine == null
-        ? CompletableFuture.completedFuture(Answers.json(ours))
+        ? CompletableFuture.completedFuture(Answers.list(found, NetworkJson::write))
         : LocalEngine.orIfSilent(engine.list(call), Json.array())
-            .thenApply(theirs -> Answers.json(withoutOwn(theirs).addAll(ours)));
+            .thenApply(
+                theirs ->
+                    Answers.json(withoutOwn(theirs).addAll(Json.list(found, NetworkJson::write))));
   }
 
   /** The engine has a network of its own for each that the swarm has on this node. */

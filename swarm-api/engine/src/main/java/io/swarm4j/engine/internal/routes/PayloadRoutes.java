@@ -53,7 +53,7 @@ public final class PayloadRoutes {
             .filter(secret -> matches(filters, secret.id().toString(), secret.spec().name()))
             .filter(secret -> filters.labels("label", secret.spec().labels()))
             .toList();
-    return Answers.json(Json.list(found, PayloadJson::write));
+    return Answers.list(found, PayloadJson::write);
   }
 
   private Response listConfigs(Call call) {
@@ -63,7 +63,7 @@ public final class PayloadRoutes {
             .filter(config -> matches(filters, config.id().toString(), config.spec().name()))
             .filter(config -> filters.labels("label", config.spec().labels()))
             .toList();
-    return Answers.json(Json.list(found, PayloadJson::write));
+    return Answers.list(found, PayloadJson::write);
   }
 
   /** {@code name} matches prefixes, {@code names} whole names, as in Docker. */

@@ -13,6 +13,7 @@ import io.swarm4j.engine.internal.ApiException;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
+import io.swarm4j.engine.internal.ServiceCounts;
 import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.Json;
 import io.swarm4j.engine.json.ServiceJson;
@@ -64,7 +65,16 @@ public final class ServiceRoutes {
             .filter(service -> filters.is("mode", mode(service.spec().mode())))
             .filter(service -> filters.is("runtime", "container"))
             .toList();
-    return SwapFields.answer(call, texts.list(found, counts, view));
+    if (!access.isTenant()) {
+      return SwapFields.answer(call, texts.list(found, counts, view));
+    }
+    // Cached texts would add up over all scopes.
+    return Answers.texts(found, each -> SwapFields.forClient(call, text(each, counts, view)));
+  }
+
+  private static byte[] text(Service service, boolean counts, View view) {
+    ObjectNode node = ServiceJson.write(service, false, view);
+    return Json.bytes(counts ? node.set("ServiceStatus", ServiceCounts.of(service, view)) : node);
   }
 
   private static String mode(ServiceMode mode) {

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.http.Response;
-import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.json.Fields;
 import io.swarm4j.engine.json.Json;
@@ -53,9 +52,14 @@ final class SwapFields {
 
   /** The answer with a service or a task, or an array of them. */
   static Response answer(Call call, byte[] json) {
+    return Response.of(200, "application/json", forClient(call, json));
+  }
+
+  /** The text of one of them, as far as the client knows its fields. */
+  static byte[] forClient(Call call, byte[] json) {
     // Lists are put together from cached texts, so they are parsed only if they may have a field.
     if (call.version().hasAdditionsOf(SINCE) || !new String(json, ISO_8859_1).contains("Swap")) {
-      return Response.of(200, "application/json", json);
+      return json;
     }
     JsonNode tree = json[0] == '[' ? Json.array(json) : Json.object(json);
     for (JsonNode object : tree.isArray() ? tree : List.of(tree)) {
@@ -65,6 +69,6 @@ final class SwapFields {
         }
       }
     }
-    return Answers.json(tree);
+    return Json.bytes(tree);
   }
 }

@@ -5,6 +5,7 @@ import static io.swarm4j.engine.internal.Permission.READ;
 import io.swarm4j.Swarm;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.internal.Access;
+import io.swarm4j.engine.internal.Answers;
 import io.swarm4j.engine.internal.Call;
 import io.swarm4j.engine.internal.Filters;
 import io.swarm4j.engine.internal.Routes;
@@ -19,6 +20,7 @@ import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Footprint;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -27,6 +29,8 @@ import java.util.Set;
 
 /** Serves {@code /tasks}. */
 public final class TaskRoutes {
+  private static final int MAX_CACHED_SERVICE = 128 << 10;
+
   private final Access access;
   private final TaskTexts texts = new TaskTexts();
 
@@ -54,7 +58,20 @@ public final class TaskRoutes {
             .filter(task -> nodes.isEmpty() || nodes.contains(task.nodeId()))
             .filter(task -> matches(task, filters, view))
             .toList();
-    return SwapFields.answer(call, texts.list(found, view));
+    if (!access.isTenant() && !haveLargeSpecs(found, view)) {
+      return SwapFields.answer(call, texts.list(found, view));
+    }
+    // Cached texts would add up over all scopes.
+    TaskJson json = new TaskJson(view);
+    return Answers.texts(found, task -> SwapFields.forClient(call, Json.bytes(json.write(task))));
+  }
+
+  /** Each task repeats its spec, so a list in whole could take many times the state. */
+  private static boolean haveLargeSpecs(List<Task> tasks, View view) {
+    return tasks.stream()
+        .map(Task::serviceId)
+        .distinct()
+        .anyMatch(id -> Footprint.of(view.service(id)) > MAX_CACHED_SERVICE);
   }
 
   private NodeId node(Swarm swarm, String reference) {

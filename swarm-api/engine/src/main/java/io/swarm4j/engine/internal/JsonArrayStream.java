@@ -1,0 +1,95 @@
+package io.swarm4j.engine.internal;
+
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.http.Sink;
+import java.io.ByteArrayOutputStream;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A JSON array that is written as fast as its client takes it. A list can be much larger than the
+ * state, because each task repeats its service's spec.
+ */
+final class JsonArrayStream<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(JsonArrayStream.class);
+  private static final String JSON = "application/json";
+  private static final int CHUNK = 64 << 10;
+  private static final byte[] END = {']', '\n'};
+
+  private final Iterator<T> rest;
+  private final Function<T, byte[]> form;
+  private boolean begun;
+  private volatile boolean ended;
+
+  private JsonArrayStream(List<T> items, Function<T, byte[]> form) {
+    this.rest = items.iterator();
+    this.form = form;
+  }
+
+  /**
+   * A short array is answered in whole. A long one begins anew once there is room for it.
+   *
+   * @param form the text of an element, with a line end
+   */
+  static <T> Response of(List<T> items, Function<T, byte[]> form) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    JsonArrayStream<T> trial = new JsonArrayStream<>(items, form);
+    if (trial.fill(text) != null || trial.rest.hasNext()) {
+      return new Response.Streamed(
+          200, Map.of("Content-Type", JSON), new JsonArrayStream<>(items, form)::start);
+    }
+    text.writeBytes(END);
+    return Response.of(200, JSON, text.toByteArray());
+  }
+
+  private void start(Sink sink) {
+    sink.whenEnded(() -> ended = true);
+    sink.whenReady(() -> send(sink));
+  }
+
+  /** Adds elements up to the size of a chunk; returns a large one that follows on them. */
+  private byte @Nullable [] fill(ByteArrayOutputStream chunk) {
+    if (!begun && !rest.hasNext()) {
+      chunk.write('[');
+    }
+    while (chunk.size() < CHUNK && rest.hasNext()) {
+      chunk.write(begun ? ',' : '[');
+      begun = true;
+      byte[] element = form.apply(rest.next());
+      if (element.length > CHUNK) {
+        return element;
+      }
+      chunk.write(element, 0, element.length - 1);
+    }
+    return null;
+  }
+
+  private void send(Sink sink) {
+    if (ended) {
+      return;
+    }
+    try {
+      ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+      byte[] large = fill(chunk);
+      sink.write(chunk.toByteArray());
+      if (large != null) {
+        sink.write(large);
+      }
+    } catch (RuntimeException fault) {
+      LOG.error("a list could not be written", fault);
+      sink.abort();
+      return;
+    }
+    if (rest.hasNext()) {
+      sink.whenReady(() -> send(sink));
+    } else {
+      sink.write(END);
+      sink.end();
+    }
+  }
+}

@@ -1,0 +1,41 @@
+package io.swarm4j.engine.internal;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.swarm4j.engine.json.Json;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskState;
+import io.swarm4j.store.View;
+
+/** {@code ServiceStatus} of the Engine API. */
+public final class ServiceCounts {
+  private ServiceCounts() {}
+
+  /** As Docker counts: tasks of a lost node that are to end still run. */
+  public static ObjectNode of(Service service, View view) {
+    int running = 0;
+    int desired = 0;
+    int complete = 0;
+    int iteration = service.job() == null ? 0 : service.job().iteration();
+    for (Task task : view.tasksOf(service.id())) {
+      boolean current = !service.spec().mode().isJob() || task.iteration() == iteration;
+      if (task.state() == TaskState.RUNNING && current) {
+        running++;
+      }
+      if (!task.desiredState().isAfter(TaskState.COMPLETE) && current) {
+        desired += task.state().isTerminal() ? 0 : 1;
+      }
+      complete += task.state() == TaskState.COMPLETE && current ? 1 : 0;
+    }
+    if (service.spec().mode() instanceof ServiceMode.Replicated replicated) {
+      desired = replicated.replicas();
+    } else if (service.spec().mode() instanceof ServiceMode.ReplicatedJob job) {
+      desired = job.maxConcurrent(); // also once it is over
+    }
+    return Json.object()
+        .put("RunningTasks", running)
+        .put("DesiredTasks", desired)
+        .put("CompletedTasks", complete);
+  }
+}
