@@ -12,6 +12,7 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.internal.Footprint;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What is large in the state: contents of secrets, configs and records, and texts that users give.
@@ -44,10 +45,11 @@ final class Payloads {
   private static long brought(Change change) {
     long bytes = bytes(change.latest());
     if (change.after() instanceof Service service) {
-      boolean same = change.before() instanceof Service was && was.spec().equals(service.spec());
+      boolean same =
+          change.before() instanceof Service was && Objects.equals(was.spec(), service.spec());
       return same ? 0 : texts(service.spec());
     } else if (change.after() instanceof Node node) {
-      boolean same = change.before() instanceof Node was && was.spec().equals(node.spec());
+      boolean same = change.before() instanceof Node was && Objects.equals(was.spec(), node.spec());
       return same ? 0 : length(node.spec().labels());
     } else if (change.after() instanceof Network network) {
       return length(network.spec().labels());

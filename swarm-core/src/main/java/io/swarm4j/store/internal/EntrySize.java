@@ -30,7 +30,10 @@ public final class EntrySize {
 
   private static final int MAX_UTF8 = 3; // bytes for a char
 
-  private static final RecordCodec CODEC = RecordCodec.create();
+  /** Made at first use: a swarm without a replicated log encodes nothing. */
+  private static final class Encoder {
+    private static final RecordCodec CODEC = RecordCodec.create();
+  }
 
   private EntrySize() {}
 
@@ -43,7 +46,7 @@ public final class EntrySize {
       return 0;
     }
     EncodeBuffer buffer = new EncodeBuffer();
-    CODEC.encode(StoreObject.class, object, buffer);
+    Encoder.CODEC.encode(StoreObject.class, object, buffer);
     return buffer.size();
   }
 

@@ -19,6 +19,8 @@ final class HeapGuard {
   /** The operator still has room when tenants are refused. */
   private static final double MAX_FOR_OPERATOR = 0.9;
 
+  private static final double NEARLY_EMPTY = 0.125;
+
   private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(10);
 
   /** After this much growth, the result of the last collection is outdated. */
@@ -45,7 +47,15 @@ final class HeapGuard {
 
   /** One that never refuses on virtual time, where a run must follow from its seed. */
   static HeapGuard of(Time time) {
-    return new HeapGuard(time, time instanceof VirtualTime ? () -> 0 : Pools::usage, System::gc);
+    return new HeapGuard(
+        time, time instanceof VirtualTime ? () -> 0 : HeapGuard::usage, System::gc);
+  }
+
+  /** A heap that is nearly empty needs no look at its pools, for which JMX would have to start. */
+  private static double usage() {
+    Runtime jvm = Runtime.getRuntime();
+    double ofHeap = (double) (jvm.totalMemory() - jvm.freeMemory()) / jvm.maxMemory();
+    return ofHeap < NEARLY_EMPTY ? ofHeap : Pools.usage();
   }
 
   /**
