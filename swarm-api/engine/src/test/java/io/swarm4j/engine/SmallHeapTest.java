@@ -37,6 +37,7 @@ class SmallHeapTest {
   private final List<Process> processes = new ArrayList<>();
   private final List<Socket> stalled = new ArrayList<>();
   private final List<String> output = new CopyOnWriteArrayList<>();
+  private String collector = "-XX:+UseSerialGC";
   @TempDir Path root;
 
   @AfterEach
@@ -61,11 +62,28 @@ class SmallHeapTest {
   @Test
   void soDoALeaderAndItsFollower() throws IOException {
     Manager leader = new Manager(root.resolve("leader").toString());
+    leader.ask("create");
+    assertThat(leader.ask("specs")).contains(FULL);
+
     Manager follower =
         new Manager(root.resolve("follower").toString(), leader.hello[1], leader.hello[2]);
 
-    fillAndEmpty(leader, "specs");
+    assertThat(follower.read("t0", "/services").join()).isEqualTo(200);
+    assertThat(follower.ask("remove")).isEqualTo("removed");
     fillAndEmpty(follower, "configs");
+  }
+
+  @Test
+  void theOperatorIsRefusedTooAndCanMakeRoom() throws IOException {
+    collector = "-XX:+UseG1GC"; // which lets the state take the whole heap
+    Manager manager = new Manager(root.toString());
+
+    for (String kind : List.of("operator specs", "operator configs")) {
+      assertThat(manager.ask(kind)).contains(FULL).doesNotStartWith("0 rounds");
+      assertThat(manager.read("operator", "/services").join()).isEqualTo(200);
+      assertThat(manager.read("operator", "/configs").join()).isEqualTo(200);
+      assertThat(manager.ask("clear")).isEqualTo("removed");
+    }
   }
 
   private void fillAndEmpty(Manager manager, String... kinds) throws IOException {
@@ -137,7 +155,7 @@ class SmallHeapTest {
       List<String> command = new ArrayList<>();
       command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
       command.addAll(List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"));
-      command.add("-XX:+UseSerialGC");
+      command.add(collector);
       command.addAll(List.of("-cp", System.getProperty("java.class.path")));
       command.add(SmallManager.class.getName());
       command.addAll(List.of(arguments));

@@ -35,6 +35,8 @@ final class SmallManager {
   static final int TENANTS = 6;
   private static final Duration LIMIT = Duration.ofMinutes(1);
 
+  private static final Duration RETRY = Duration.ofMillis(500);
+
   private SmallManager() {}
 
   /** Arguments: a directory, or {@code memory}; then the token and address of a swarm to join. */
@@ -73,7 +75,7 @@ final class SmallManager {
     EngineApi api =
         builder
             .openTcp(TenantFixture.ANY_PORT)
-            .tokens(scope -> Optional.of(new Caller("ann", scope, ScopeRole.ADMINISTER)))
+            .tokens(scope -> Optional.of(new Caller("ann", scope.equals("operator") ? "" : scope, ScopeRole.ADMINISTER)))
             .start();
     System.out.println(">" + api.hosts().get(0) + " " + join);
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
@@ -95,7 +97,19 @@ final class SmallManager {
         swarm.scopes().list().forEach(scope -> swarm.scopes().remove(scope.name()));
         return swarm.await(view -> view.scopes().isEmpty(), LIMIT) ? "removed" : "not removed";
       }
+      case "clear" -> {
+        swarm.services().list().forEach(each -> swarm.services().remove(each.name()));
+        swarm.configs().list().forEach(each -> swarm.configs().remove(each.spec().name()));
+        return swarm.await(view -> view.services().isEmpty(), LIMIT) ? "removed" : "not removed";
+      }
       default -> {
+        if (command.startsWith("operator ")) {
+          String outcome;
+          do { // the heap is measured again some seconds after a refusal
+            outcome = fill(List.of(swarm), command.substring("operator ".length()));
+          } while (outcome.startsWith("0 rounds") && !swarm.await(view -> false, RETRY));
+          return outcome;
+        }
         return fill(names.stream().map(swarm.scopes()::open).toList(), command);
       }
     }

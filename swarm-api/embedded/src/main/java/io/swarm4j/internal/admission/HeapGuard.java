@@ -1,4 +1,5 @@
 package io.swarm4j.internal.admission;
+import io.swarm4j.store.internal.HeapShare;
 
 import io.swarm4j.model.ConflictException;
 import io.swarm4j.time.Time;
@@ -97,6 +98,9 @@ final class HeapGuard {
 
   /** The heap's pools for long-lived objects, looked up at first use. */
   private static final class Pools {
+    /** For the copies of a large request, where that pool can take the whole heap. */
+    private static final long HEADROOM = HeapShare.of(6, 0, 24 << 20);
+
     private static final List<MemoryPoolMXBean> TENURED =
         ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
@@ -108,6 +112,7 @@ final class HeapGuard {
         MemoryUsage now = pool.getUsage();
         if (now.getMax() > 0) {
           fullest = Math.max(fullest, (double) now.getUsed() / now.getMax());
+          fullest = Math.max(fullest, (double) (now.getUsed() + HEADROOM) / Runtime.getRuntime().maxMemory());
         }
       }
       return fullest;

@@ -1,4 +1,6 @@
 package io.swarm4j.engine.internal.routes;
+import io.swarm4j.store.internal.HeapShare;
+import io.swarm4j.store.internal.Footprint;
 
 import static io.swarm4j.engine.internal.Permission.DEPLOY;
 import static io.swarm4j.engine.internal.Permission.READ;
@@ -34,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /services}. */
 public final class ServiceRoutes {
+  private static final long MAX_CACHED = HeapShare.of(32, 1 << 20, Long.MAX_VALUE);
+
   private final Access access;
   private final RandomNames names;
   private final ServiceTexts texts = new ServiceTexts();
@@ -65,10 +69,10 @@ public final class ServiceRoutes {
             .filter(service -> filters.is("mode", mode(service.spec().mode())))
             .filter(service -> filters.is("runtime", "container"))
             .toList();
-    if (!access.isTenant()) {
+    if (!access.isTenant() && found.stream().mapToLong(Footprint::of).sum() <= MAX_CACHED) {
       return SwapFields.answer(call, texts.list(found, counts, view));
     }
-    // Cached texts would add up over all scopes.
+    // Cached texts would add up over all scopes, or crowd out the state.
     return Answers.texts(found, each -> SwapFields.forClient(call, text(each, counts, view)));
   }
 
