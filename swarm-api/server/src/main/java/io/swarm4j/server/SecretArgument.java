@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.TypeConversionException;
 
@@ -36,14 +37,22 @@ final class SecretArgument {
   private static final String FILE_NAME =
       "[^/\\\\]{0,14}|[a-z_-]+|[\\w-]*[./\\\\][\\w ./\\\\:-]*|[/~].*";
 
+  /** A secret that has become a part of another value, as when two lines are joined. */
+  private static final Pattern WITHIN_A_VALUE =
+      Pattern.compile("((?:-secret|unlock-key) *= *['\"]?)[^\\s'\"@][^\\s'\"]{15,}");
+
   private SecretArgument() {}
 
-  /** A message about these arguments without the secrets, also of options that are misspelt. */
+  /**
+   * A message about these arguments without the secrets, also of options that are misspelt, and of
+   * a cluster's id that is none.
+   */
   static String hide(String message, List<String> arguments) {
-    String shown = message;
+    String shown = WITHIN_A_VALUE.matcher(message).replaceAll("$1" + Disclosure.HIDDEN);
     for (int i = 0; i < arguments.size(); i++) {
       String[] parts = arguments.get(i).split("=", 2);
-      if (parts[0].startsWith("--") && Nearest.setting(parts[0], OPTIONS).isPresent()) {
+      if (parts[0].startsWith("--")
+          && (parts[0].equals("--cluster-id") || Nearest.setting(parts[0], OPTIONS).isPresent())) {
         String value =
             parts.length > 1 ? parts[1] : i + 1 < arguments.size() ? arguments.get(i + 1) : "";
         if (value.length() >= MIN_SECRET_LENGTH

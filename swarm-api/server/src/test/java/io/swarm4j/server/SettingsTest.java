@@ -321,6 +321,8 @@ class SettingsTest {
         "SWARM_CLUSTER_SECRET=SECRET",
         "secret = SECRET",
         "join = SECRET",
+        "cluster-id = SECRET",
+        "listen = 127.0.0.1:1 cluster-secret = SECRET",
         "SECRET",
         "SECRET="
       })
@@ -333,7 +335,8 @@ class SettingsTest {
         .doesNotContain("3f2b8c1e", "9a7d", "0d1e2f3a4b5c")
         .matches(
             text ->
-                line.matches("join.*|SECRET=?") || text.endsWith("mean 'cluster-secret = ...'?"));
+                line.matches("(join|cluster-id|listen).*|SECRET=?")
+                    || text.endsWith("mean 'cluster-secret = ...'?"));
   }
 
   @Test

@@ -5,8 +5,10 @@ import io.swarm4j.Swarm;
 import io.swarm4j.Workers;
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Check;
+import io.swarm4j.model.Fault;
 import io.swarm4j.model.Fault.Code;
 import io.swarm4j.model.InvalidSpecException;
+import io.swarm4j.model.internal.Disclosure;
 import io.swarm4j.node.SwarmNode;
 import io.swarm4j.node.SwarmNodeBuilder;
 import java.util.Objects;
@@ -185,7 +187,15 @@ class SwarmClusterAutoConfiguration {
   private static InvalidSpecException named(String name, InvalidSpecException refused) {
     String property = ClusterProperties.PREFIX + "." + name;
     return new InvalidSpecException(
-        refused.faults().stream().map(fault -> fault.under(property)).toList());
+        refused.faults().stream()
+            .map(fault -> name.equals("id") ? hidden(fault) : fault)
+            .map(fault -> fault.under(property))
+            .toList());
+  }
+
+  /** An id that is none may be the secret, which stands beside it. */
+  private static Fault hidden(Fault fault) {
+    return new Fault(fault.code(), fault.path(), Disclosure.HIDDEN, fault.accepted());
   }
 
   /** The cluster's swarm, which ends with the member. */

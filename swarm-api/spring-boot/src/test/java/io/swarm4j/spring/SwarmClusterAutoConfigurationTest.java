@@ -123,7 +123,7 @@ class SwarmClusterAutoConfigurationTest {
         "swarm4j.cluster.secret=too short|at least 16 characters",
         "swarm4j.cluster.secret=${A_VARIABLE_THAT_IS_NOT_SET}|unresolved placeholder",
         "swarm4j.cluster.id=shop|ClusterId",
-        "swarm4j.cluster.id=shop|swarm4j.cluster.id",
+        "swarm4j.cluster.id=too short|swarm4j.cluster.id",
         "swarm4j.cluster.advertise=a b|swarm4j.cluster.advertise",
         "swarm4j.cluster.listen=127.0.0.1:port|swarm4j.cluster.listen",
         "swarm4j.cluster.members=127.0.0.1:port|swarm4j.cluster.members",

@@ -1,7 +1,7 @@
 package io.swarm4j.internal.admission;
-import io.swarm4j.store.internal.HeapShare;
 
 import io.swarm4j.model.ConflictException;
+import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 import java.lang.management.ManagementFactory;
@@ -112,7 +112,9 @@ final class HeapGuard {
         MemoryUsage now = pool.getUsage();
         if (now.getMax() > 0) {
           fullest = Math.max(fullest, (double) now.getUsed() / now.getMax());
-          fullest = Math.max(fullest, (double) (now.getUsed() + HEADROOM) / Runtime.getRuntime().maxMemory());
+          fullest =
+              Math.max(
+                  fullest, (double) (now.getUsed() + HEADROOM) / Runtime.getRuntime().maxMemory());
         }
       }
       return fullest;

@@ -12,6 +12,7 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.internal.ImageSupport;
+import io.swarm4j.model.internal.Nearest;
 import io.swarm4j.model.internal.WorkerLabels;
 import java.util.HashSet;
 import java.util.List;
@@ -169,7 +170,10 @@ public record RestrictedProfile(
           Fault.Code.UNKNOWN_REFERENCE,
           "allowing",
           field,
-          "the path of a field without indexes, such as ServiceSpec.task.logDriver");
+          "the path of a field without indexes, such as ServiceSpec.task.logDriver"
+              + Nearest.setting(field, known)
+                  .map(near -> "; did you mean " + near + "?")
+                  .orElse(""));
       more.add(field);
     }
     check.orThrow();

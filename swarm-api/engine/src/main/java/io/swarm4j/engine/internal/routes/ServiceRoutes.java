@@ -1,6 +1,4 @@
 package io.swarm4j.engine.internal.routes;
-import io.swarm4j.store.internal.HeapShare;
-import io.swarm4j.store.internal.Footprint;
 
 import static io.swarm4j.engine.internal.Permission.DEPLOY;
 import static io.swarm4j.engine.internal.Permission.READ;
@@ -29,6 +27,8 @@ import io.swarm4j.model.Service;
 import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.store.View;
+import io.swarm4j.store.internal.Footprint;
+import io.swarm4j.store.internal.HeapShare;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
