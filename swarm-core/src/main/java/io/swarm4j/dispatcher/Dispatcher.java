@@ -19,6 +19,7 @@ import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Change;
+import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
@@ -27,9 +28,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader's switchboard: knows which nodes are in reach, tells each what to run, and takes in
@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
  * methods run on the manager's loop; a {@link Peer} may be talked to from any thread.
  */
 public final class Dispatcher implements Reconciler {
-  private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
   private static final String NOT_LEADING = "this manager does not lead the swarm";
 
@@ -60,11 +59,16 @@ public final class Dispatcher implements Reconciler {
 
   /** Makes a dispatcher that follows the commits of {@code store}. */
   public Dispatcher(Store store, Loop loop, EndpointGate gate) {
+    this(store, loop, gate, List::of);
+  }
+
+  /** The same for a manager whose log tells which {@code managers} answer. */
+  Dispatcher(Store store, Loop loop, EndpointGate gate, Supplier<List<? extends Member>> managers) {
     this.store = store;
     this.loop = loop;
     this.connections = new TaskConnections(store, loop, streams);
     this.clocks = new ClockVotes(store, loop);
-    this.liveness = new NodeLiveness(store, loop, sessions);
+    this.liveness = new NodeLiveness(store, loop, sessions, managers);
     this.leases = new Leases(store, loop, sessions, liveness::leaseExpired);
     this.router =
         new AssignmentRouter(store, loop, gate, sessions, leases, connections, liveness::removed);

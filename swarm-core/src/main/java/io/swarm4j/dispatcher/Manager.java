@@ -3,6 +3,7 @@ package io.swarm4j.dispatcher;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.orchestrator.Reconciler;
 import io.swarm4j.store.Log;
+import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.Store;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
@@ -41,7 +42,10 @@ public final class Manager {
     this.loop = SwarmClock.unwrap(loop);
     this.store = new Store(loop, log);
     this.store.onLeadership(new Leadership());
-    this.dispatcher = new Dispatcher(store, loop, gate);
+    this.dispatcher =
+        log instanceof ReplicatedLog replicated
+            ? new Dispatcher(store, loop, gate, replicated::members)
+            : new Dispatcher(store, loop, gate);
     List<Reconciler> all = new ArrayList<>();
     all.add(dispatcher);
     all.addAll(components);

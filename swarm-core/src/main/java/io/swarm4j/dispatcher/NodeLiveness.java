@@ -15,6 +15,7 @@ import io.swarm4j.orchestrator.Control;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.Commit;
+import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
@@ -25,9 +26,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,11 +67,12 @@ final class NodeLiveness {
   private @Nullable ControlLoop controlLoop;
   private @Nullable Control control;
 
-  NodeLiveness(Store store, Loop loop, Sessions sessions) {
+  NodeLiveness(
+      Store store, Loop loop, Sessions sessions, Supplier<List<? extends Member>> managers) {
     this.store = store;
     this.loop = loop;
     this.sessions = sessions;
-    this.reconnectGrace = new ReconnectGrace(loop);
+    this.reconnectGrace = new ReconnectGrace(loop, managers);
     this.silence = new SilenceTimers(loop, this::leaseExpired);
     this.downtimes = new Downtimes(loop);
     store.onCommit(downtimes::committed);
@@ -134,8 +138,10 @@ final class NodeLiveness {
     if (node == null || silence.isRunning(id) || sessions.isConnected(id)) {
       return;
     }
-    if (control != null && node.status().state() == NodeState.UNKNOWN && reconnectGrace.lasts()) {
-      reconnectGrace.await(control, Duration.ZERO, later -> markExpired(later, id));
+    if (control != null
+        && node.status().state() == NodeState.UNKNOWN
+        && reconnectGrace.covers(node)) {
+      reconnectGrace.await(control, id, Duration.ZERO, later -> markExpired(later, id));
     } else {
       LOG.info("node {} ({}) is down: its lease has expired", node.hostname(), id);
       Node down = node.withStatus(node.status().withLeaseExpired(tx.now()));
@@ -278,6 +284,7 @@ final class NodeLiveness {
       Duration waited = disconnectedAt.computeIfAbsent(node.id(), id -> now).until(now);
       reconnectGrace.await(
           present,
+          node.id(),
           timing().reconnect().minus(waited),
           tx -> {
             Node then = tx.node(node.id());
@@ -358,6 +365,7 @@ final class NodeLiveness {
   void begin(Control newControl, ControlLoop writes, Transaction tx) {
     control = newControl;
     controlLoop = writes;
+    Duration usual = grace(ReconnectGrace.ELECTION_BEATS);
     for (Node node : tx.nodes()) {
       if (!node.status().isLeaseExpired()) {
         silence.renew(node.id(), NodeTiming.of(tx.cluster().spec()));
@@ -370,7 +378,13 @@ final class NodeLiveness {
       }
     }
     markUnknown(tx);
-    reconnectGrace.await(newControl, grace(ReconnectGrace.ELECTION_BEATS), this::giveUpUnknown);
+    reconnectGrace.await(newControl, null, usual, this::giveUpUnknown);
+    for (Node node : tx.nodes()) {
+      if (node.manager() != null) {
+        NodeId id = node.id();
+        reconnectGrace.await(newControl, id, usual, later -> giveUpUnknown(later, id));
+      }
+    }
   }
 
   /** Marks the nodes of the previous leader as unknown, as many as the transaction takes. */
@@ -390,13 +404,18 @@ final class NodeLiveness {
 
   private void giveUpUnknown(Transaction tx) {
     for (Node node : tx.nodes()) {
-      if (node.status().state() == NodeState.UNKNOWN && !silence.isRunning(node.id())) {
-        if (tx.isFull()) {
-          Objects.requireNonNull(control).after(Duration.ZERO, this::giveUpUnknown);
-          return;
-        }
-        mark(tx, node.id(), NodeState.DOWN, "heartbeat failure for node in \"unknown\" state");
+      if (tx.isFull()) {
+        Objects.requireNonNull(control).after(Duration.ZERO, this::giveUpUnknown);
+        return;
       }
+      giveUpUnknown(tx, node.id());
+    }
+  }
+
+  private void giveUpUnknown(Transaction tx, NodeId id) {
+    Node node = tx.node(id);
+    if (node != null && node.status().state() == NodeState.UNKNOWN && !silence.isRunning(id)) {
+      mark(tx, id, NodeState.DOWN, "heartbeat failure for node in \"unknown\" state");
     }
   }
 

@@ -5,18 +5,23 @@ import io.swarm4j.model.Node.NodeState;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.internal.NodeTiming;
 import io.swarm4j.orchestrator.Control;
+import io.swarm4j.store.ReplicatedLog.Member;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.time.Loop;
 import io.swarm4j.time.internal.MonotonicTime;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Extends the leader's wait for nodes without a session while there are many of them: it accepts
  * connections no faster than it can do their handshakes, so the last node is late through no fault
- * of its own. For use on the manager's loop only.
+ * of its own. That is no excuse for a manager whose copy of the log is silent too, because the log
+ * has connections of its own. For use on the manager's loop only.
  */
 final class ReconnectGrace {
   /** Heartbeat periods that the nodes of an earlier leader have to find the next. */
@@ -29,12 +34,15 @@ final class ReconnectGrace {
 
   private final Set<NodeId> awaited = new HashSet<>();
   private final Loop loop;
+  private final Supplier<List<? extends Member>> managers;
   private int peak;
   private int fewest;
   private MonotonicTime until;
 
-  ReconnectGrace(Loop loop) {
+  /** Asks {@code managers} whose copies of the log answer. */
+  ReconnectGrace(Loop loop, Supplier<List<? extends Member>> managers) {
     this.loop = loop;
+    this.managers = managers;
     this.until = MonotonicTime.now(loop);
   }
 
@@ -66,18 +74,35 @@ final class ReconnectGrace {
   }
 
   /** Whether the leader is waiting for many nodes, or for the last of them. */
-  boolean lasts() {
+  private boolean lasts() {
     return until.isAfter(MonotonicTime.now(loop));
   }
 
-  /** Calls {@code giveUp} after {@code usual}, or later while many nodes are awaited. */
-  void await(Control control, Duration usual, Consumer<Transaction> giveUp) {
+  /** Whether a node gets more time than usual. */
+  boolean covers(@Nullable Node node) {
+    return lasts() && (node == null || !isSilentManager(node));
+  }
+
+  /** The members of a log go by their ids, and those of an embedded swarm by their names. */
+  private boolean isSilentManager(Node node) {
+    List<String> names = List.of(node.id().toString(), node.hostname());
+    return node.manager() != null
+        && managers.get().stream().anyMatch(each -> names.contains(each.id()) && !each.reachable());
+  }
+
+  /**
+   * Calls {@code giveUp} after {@code usual}, or later while many nodes are awaited.
+   *
+   * @param node the one that is awaited; null for all
+   */
+  void await(Control control, @Nullable NodeId node, Duration usual, Consumer<Transaction> giveUp) {
     control.after(
         usual,
         tx -> {
-          if (lasts()) { // the end comes closer when nodes return
+          if (covers(node == null ? null : tx.node(node))) {
+            // The end comes closer when nodes return.
             Duration rest = MonotonicTime.now(loop).until(until);
-            await(control, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
+            await(control, node, rest.compareTo(shortest(tx)) < 0 ? rest : shortest(tx), giveUp);
           } else {
             giveUp.accept(tx);
           }

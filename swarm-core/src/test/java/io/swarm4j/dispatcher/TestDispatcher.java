@@ -18,6 +18,7 @@ import io.swarm4j.model.TaskState;
 import io.swarm4j.model.TaskStatus;
 import io.swarm4j.orchestrator.ControlLoop;
 import io.swarm4j.store.Log;
+import io.swarm4j.store.ReplicatedLog;
 import io.swarm4j.store.Store;
 import io.swarm4j.store.Transaction;
 import io.swarm4j.testing.HeldLog;
@@ -26,7 +27,9 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.VirtualTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -35,12 +38,29 @@ import java.util.function.UnaryOperator;
 final class TestDispatcher {
   final VirtualTime time = new VirtualTime(1);
   final HeldLog log = new HeldLog(4096);
+  final Managers managers = new Managers();
   final Store store;
   final ControlLoop control;
   final Dispatcher dispatcher;
   final Ids ids = new Ids(time.newChance());
   private final ServiceId service = ids.service();
   private int slots;
+
+  /** What the log tells of the other managers. */
+  static final class Managers {
+    private final Map<NodeId, Member> members = new HashMap<>();
+
+    private record Member(String id, boolean leader, boolean reachable)
+        implements ReplicatedLog.Member {}
+
+    void answers(NodeId manager, boolean answers) {
+      members.put(manager, new Member(manager.toString(), false, answers));
+    }
+
+    List<? extends ReplicatedLog.Member> all() {
+      return List.copyOf(members.values());
+    }
+  }
 
   TestDispatcher() {
     this(EndpointGate.OPEN, loop -> loop);
@@ -49,7 +69,7 @@ final class TestDispatcher {
   TestDispatcher(EndpointGate gate, UnaryOperator<Loop> wrapping) {
     Loop loop = wrapping.apply(time.newLoop("manager"));
     store = new Store(loop, (Log) log);
-    dispatcher = new Dispatcher(store, loop, gate);
+    dispatcher = new Dispatcher(store, loop, gate, managers::all);
     control = new ControlLoop(store, loop, time.newChance(), List.of(dispatcher));
     dispatcher.attach(control);
     store.open();

@@ -167,6 +167,7 @@ final class SessionsBench implements AutoCloseable {
     witness.get("watch");
     fleet.forgetSessions();
     long killed = System.nanoTime();
+    long killedMillis = System.currentTimeMillis();
     leader.kill();
     await(witness, "successors " + leader.name(), 1, "managers lead");
     await(fleet::sessions, workers - 1, "workers have a session with the new leader");
@@ -177,6 +178,10 @@ final class SessionsBench implements AutoCloseable {
     aim("workers taken for down", "nodes", 0, Integer.parseInt(losses[0]));
     aim("sessions lost under a living leader", "sessions", 0, fleet.lostSessions());
     aim("tasks moved", "tasks", 0, Integer.parseInt(losses[1]));
+    if (!extent.smallest()) { // takes six heartbeats
+      await(() -> number(witness, "managerDown") > 0 ? 1 : 0, 1, "dead leaders are down");
+      note("leader killed to down", "s", (number(witness, "managerDown") - killedMillis) / 1e3);
+    }
   }
 
   /** What the workers have got since the last call, once the leader has nothing more for them. */

@@ -58,6 +58,7 @@ final class SessionsNode {
       case "work" -> threadNanos();
       case "watch" -> watch();
       case "losses" -> losses.counts();
+      case "managerDown" -> String.valueOf(losses.managerDownMillis());
       default -> new BenchNode(node).obey(words);
     };
   }
@@ -131,6 +132,7 @@ final class SessionsNode {
   private static final class Losses implements ChangeFeed.Listener {
     private final Set<NodeId> down = new HashSet<>();
     private int newTasks;
+    private long managerDownMillis;
     private boolean incomplete;
 
     @Override
@@ -138,6 +140,10 @@ final class SessionsNode {
       for (Change change : changes) {
         if (change.after() instanceof Node changed && isWorker(changed, NodeState.DOWN)) {
           down.add(changed.id());
+        } else if (change.after() instanceof Node changed
+            && changed.status().state() == NodeState.DOWN
+            && managerDownMillis == 0) {
+          managerDownMillis = System.currentTimeMillis();
         } else if (change.before() == null && change.after() instanceof Task) {
           newTasks++;
         }
@@ -147,6 +153,11 @@ final class SessionsNode {
     @Override
     public synchronized void lost(long revision) {
       incomplete = true;
+    }
+
+    /** When a manager was taken for down, by the machine's clock; 0 if none was. */
+    synchronized long managerDownMillis() {
+      return managerDownMillis;
     }
 
     synchronized String counts() {
