@@ -102,7 +102,8 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
     if (steps.isEmpty()) {
       return List.of();
     } else if (resumable) {
-      return deltas(restart, List.of(), parts(steps).stream().map(ObjectBatch::of).toList());
+      return deltas(
+          restart, List.of(), parts(steps).stream().map(ObjectBatch::differences).toList());
     } else if (restart) {
       return whole();
     }
@@ -146,6 +147,7 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
       List<Payload> puts = new ArrayList<>();
       List<Id> deletes = new ArrayList<>();
       List<Long> hashes = new ArrayList<>();
+      List<Id> bases = new ArrayList<>(); // of one batch: only the last of differences is not full
       int size = 0;
       while (size < PART && rest.hasNext()) {
         ObjectBatch batch = rest.next();
@@ -153,11 +155,19 @@ record NetworkMessages(NetworkStateTable table, NetworkInterest interest, boolea
         puts.add(batch.puts());
         deletes.addAll(batch.deletes());
         hashes.addAll(batch.hashes());
+        bases.addAll(batch.bases());
       }
       List<Integer> first = deltas.isEmpty() ? cleared : List.of();
       deltas.add(
           new NetworkDelta(
-              table.view().revision(), restart, rest.hasNext(), first, puts, deletes, hashes));
+              table.view().revision(),
+              restart,
+              rest.hasNext(),
+              first,
+              puts,
+              deletes,
+              hashes,
+              bases));
     } while (rest.hasNext());
     return deltas;
   }

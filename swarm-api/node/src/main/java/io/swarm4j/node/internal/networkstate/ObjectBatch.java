@@ -3,23 +3,25 @@ package io.swarm4j.node.internal.networkstate;
 import io.swarm4j.model.Cluster;
 import io.swarm4j.model.Id;
 import io.swarm4j.model.Payload;
+import io.swarm4j.model.Service;
 import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
 import io.swarm4j.node.internal.networkstate.NetworkStateTable.Encoded;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
 import io.swarm4j.node.internal.rpc.StateChecksums;
 import io.swarm4j.store.CorruptDataException;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
-import java.util.zip.InflaterInputStream;
+import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,8 +30,12 @@ import org.jspecify.annotations.Nullable;
  * @param size how many objects change
  * @param puts the encoded objects, one after the other, in the format of zlib
  * @param hashes what to toggle in the worker's {@link StateChecksums}
+ * @param bases the objects whose previous encodings are the preset dictionary of {@code puts}
  */
-record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes) {
+record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes, List<Id> bases) {
+  /** How far back zlib refers, with room for what is new. */
+  private static final int MAX_DICTIONARY_BYTES = 24 << 10;
+
   static final RecordMarshaller<StoreObject> FORMAT = new RecordMarshaller<>(StoreObject.class);
 
   /** What a worker has of an object, and what it shall have; null for nothing. */
@@ -52,7 +58,34 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes) 
     }
   }
 
+  /** Whether a worker keeps the encoding of an object, as the base of its next version. */
+  static boolean canBeBase(StoreObject object) {
+    return object instanceof Task || object instanceof Service;
+  }
+
+  /** With each object in full. */
   static ObjectBatch of(List<Step> steps) {
+    return of(steps, List.of());
+  }
+
+  /** With tasks and services as their difference to what the worker has. */
+  static ObjectBatch differences(List<Step> steps) {
+    List<Encoded> bases = new ArrayList<>();
+    int room = MAX_DICTIONARY_BYTES;
+    for (Step step : steps) {
+      Encoded from = step.from();
+      if (from != null
+          && step.to() != null
+          && canBeBase(from.object())
+          && from.bytes().size() <= room) {
+        bases.add(from);
+        room -= from.bytes().size();
+      }
+    }
+    return of(steps, bases);
+  }
+
+  private static ObjectBatch of(List<Step> steps, List<Encoded> bases) {
     StateChecksums toggled = new StateChecksums();
     ByteArrayOutputStream puts = new ByteArrayOutputStream();
     List<Id> deletes = new ArrayList<>();
@@ -66,14 +99,29 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes) 
         puts.writeBytes(step.to().bytes().bytes());
       }
     }
+    int level = bases.isEmpty() ? Deflater.BEST_SPEED : Deflater.DEFAULT_COMPRESSION;
+    byte[] dictionary = dictionary(bases.stream().map(Encoded::bytes).toList());
     // A compressed size would tell how much a key has in common with the names beside it.
-    int level = hasKeys ? Deflater.NO_COMPRESSION : Deflater.BEST_SPEED;
-    return new ObjectBatch(steps.size(), pack(puts, level), deletes, toggled.hashes());
+    return new ObjectBatch(
+        steps.size(),
+        pack(puts, hasKeys ? Deflater.NO_COMPRESSION : level, dictionary),
+        deletes,
+        toggled.hashes(),
+        bases.stream().<Id>map(base -> base.object().id()).toList());
   }
 
-  private static Payload pack(ByteArrayOutputStream plain, int level) {
+  private static byte[] dictionary(List<Payload> bases) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    bases.forEach(base -> all.writeBytes(base.bytes()));
+    return all.toByteArray();
+  }
+
+  private static Payload pack(ByteArrayOutputStream plain, int level, byte[] dictionary) {
     ByteArrayOutputStream packed = new ByteArrayOutputStream();
     Deflater deflater = new Deflater(level);
+    if (dictionary.length > 0) {
+      deflater.setDictionary(dictionary);
+    }
     try (OutputStream out = new DeflaterOutputStream(packed, deflater)) {
       plain.writeTo(out);
     } catch (IOException impossible) {
@@ -84,12 +132,32 @@ record ObjectBatch(int size, Payload puts, List<Id> deletes, List<Long> hashes) 
     return new Payload(packed.toByteArray());
   }
 
-  /** The objects in {@link #puts}. */
-  static List<StoreObject> unpack(Payload puts) {
-    try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(puts.bytes()))) {
-      return FORMAT.decodeAll(in.readAllBytes());
-    } catch (IOException damaged) {
+  /**
+   * Reads {@link #puts}.
+   *
+   * @param bases the encodings that the worker has of {@link #bases}
+   * @param reader gets each object with its encoding
+   */
+  static void unpack(Payload puts, List<Payload> bases, BiConsumer<StoreObject, byte[]> reader) {
+    Inflater inflater = new Inflater();
+    try {
+      inflater.setInput(puts.bytes());
+      ByteArrayOutputStream plain = new ByteArrayOutputStream();
+      byte[] chunk = new byte[4096];
+      while (!inflater.finished()) {
+        int length = inflater.inflate(chunk);
+        plain.write(chunk, 0, length);
+        if (inflater.needsDictionary()) {
+          inflater.setDictionary(dictionary(bases)); // zlib checks that it is the leader's
+        } else if (length == 0 && !inflater.finished()) {
+          throw new DataFormatException("it ends early");
+        }
+      }
+      FORMAT.decodeAll(plain.toByteArray(), reader);
+    } catch (DataFormatException | IllegalArgumentException damaged) {
       throw new CorruptDataException("the network state from the leader cannot be read", damaged);
+    } finally {
+      inflater.end();
     }
   }
 }

@@ -252,6 +252,8 @@ public final class NodeProtocol {
      * @param puts batches of encoded objects in the format of zlib; the last object with an id
      *     counts
      * @param hashes what to toggle in the checksums
+     * @param bases objects that the worker has: their encodings, one after the other, are the
+     *     preset dictionary of {@code puts}
      */
     @SinceLevel(3)
     record NetworkDelta(
@@ -261,8 +263,14 @@ public final class NodeProtocol {
         List<Integer> cleared,
         List<Payload> puts,
         List<Id> deletes,
-        List<Long> hashes)
-        implements FromManager {}
+        List<Long> hashes,
+        @SinceLevel(4) List<Id> bases)
+        implements FromManager {
+
+      public NetworkDelta {
+        bases = Objects.requireNonNullElse(bases, List.of());
+      }
+    }
   }
 
   /**

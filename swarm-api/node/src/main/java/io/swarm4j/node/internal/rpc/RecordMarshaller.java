@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
+import java.util.function.BiConsumer;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
@@ -36,14 +36,14 @@ public final class RecordMarshaller<T> implements MethodDescriptor.Marshaller<T>
     return CODEC.encode(type, value);
   }
 
-  /** Reads values that were encoded one after the other. */
-  public List<T> decodeAll(byte[] bytes) {
-    List<T> values = new ArrayList<>();
+  /** Gives {@code reader} values that were encoded one after the other, each with its encoding. */
+  public void decodeAll(byte[] bytes, BiConsumer<T, byte[]> reader) {
     ByteBuffer rest = ByteBuffer.wrap(bytes);
     while (rest.hasRemaining()) {
-      values.add(CODEC.decode(type, rest));
+      int from = rest.position();
+      T value = CODEC.decode(type, rest);
+      reader.accept(value, Arrays.copyOfRange(bytes, from, rest.position()));
     }
-    return values;
   }
 
   @Override

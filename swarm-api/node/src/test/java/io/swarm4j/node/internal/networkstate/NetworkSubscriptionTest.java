@@ -14,9 +14,12 @@ import io.swarm4j.model.OverlayKey;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.PortSpec;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.SlotKey;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
+import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.NetworkDelta;
 import io.swarm4j.store.View;
 import io.swarm4j.time.Chance;
@@ -24,12 +27,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who is sent how much of the network state, and that it adds up to the whole. */
 class NetworkSubscriptionTest extends PublishedStore {
@@ -77,10 +83,79 @@ class NetworkSubscriptionTest extends PublishedStore {
   }
 
   private static int objectsSentTo(Worker worker) {
-    return worker.heard.stream()
-        .flatMap(each -> ((NetworkDelta) each).puts().stream())
-        .mapToInt(puts -> ObjectBatch.unpack(puts).size())
-        .sum();
+    List<StoreObject> whole = new ArrayList<>();
+    for (FromManager each : worker.heard) {
+      NetworkDelta delta = (NetworkDelta) each;
+      assertThat(delta.bases()).isEmpty();
+      delta
+          .puts()
+          .forEach(
+              puts -> ObjectBatch.unpack(puts, List.of(), (object, bytes) -> whole.add(object)));
+    }
+    return whole.size();
+  }
+
+  /** Replaces the tasks of a service one by one, and commits each of their steps. */
+  private void update(ServiceId id, List<Node> nodes) {
+    Service before = store.view().service(id);
+    Service next = before.withNewSpec(before.spec().withLabels(Map.of()), 10, Set.of());
+    write(tx -> tx.put(next));
+    for (Task old : store.view().tasksOf(id)) {
+      Task fresh = task(next, nodes.get(1), back, TaskState.ASSIGNED);
+      for (TaskState state : List.of(TaskState.STARTING, TaskState.RUNNING)) {
+        write(tx -> tx.put(tx.task(fresh.id()).withStatus(fresh.status().withState(state))));
+      }
+      write(tx -> tx.put(tx.task(old.id()).withDesiredState(TaskState.SHUTDOWN)));
+      write(tx -> tx.delete(old.id()));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anUpdateOfAPublishedServiceSendsWhatDiffersInItsTasks(boolean resumable) {
+    List<Node> nodes = nodes(2);
+    Service shop = service("shop", back, 8080);
+    IntStream.range(0, 10).forEach(slot -> task(shop, nodes.get(1), back));
+    Worker worker = new Worker(nodes.get(0));
+    worker.resumable = resumable;
+    worker.connect();
+    IntStream.range(0, 10).forEach(earlier -> update(shop.id(), nodes));
+    worker.heard.clear();
+
+    update(shop.id(), nodes);
+
+    assertUpToDate(worker);
+    if (resumable) {
+      assertThat(worker.heard)
+          .map(NetworkDelta.class::cast)
+          .filteredOn(delta -> !delta.bases().isEmpty())
+          .as("the service, and three steps for each slot")
+          .hasSize(31)
+          .allMatch(delta -> delta.puts().get(0).size() < 64);
+    } else {
+      assertThat(worker.heard).allMatch(FromManager.Reachable.class::isInstance);
+    }
+  }
+
+  @Test
+  void moreTasksThanADictionaryOrAMessageHoldsChangeAtOnce() {
+    List<Node> nodes = nodes(2);
+    Task first = task(service("shop", back, 8080), nodes.get(1), back);
+    write(
+        tx -> {
+          for (int i = 0; i < 2 * NetworkMessages.PART; i++) {
+            tx.put(first.with().id(ids.task()).slot(new SlotKey.Numbered(i + 2)).build());
+          }
+        });
+    Worker worker = connect(nodes.subList(0, 1)).get(0);
+
+    write(
+        tx ->
+            List.copyOf(tx.tasks())
+                .forEach(each -> tx.put(each.withDesiredState(TaskState.SHUTDOWN))));
+
+    assertThat(worker.heard).hasSize(3);
+    assertUpToDate(worker);
   }
 
   @Test
@@ -231,7 +306,7 @@ class NetworkSubscriptionTest extends PublishedStore {
     Network network = any(view.networks(), chance);
     Service service = any(view.services(), chance);
     List<Task> tasks = view.tasksOf(service.id());
-    switch (chance.nextInt(10)) {
+    switch (chance.nextInt(11)) {
       case 0 -> service(name, network, chance.nextInt(4) == 0 ? 8080 : 0);
       case 1 -> tasks.stream().limit(2).forEach(this::end);
       case 2 ->
@@ -261,6 +336,12 @@ class NetworkSubscriptionTest extends PublishedStore {
             });
         service(service.name(), network, 0);
       }
+      case 7 ->
+          write(
+              tx ->
+                  tasks.stream()
+                      .limit(3)
+                      .forEach(task -> tx.put(task.withDesiredState(TaskState.SHUTDOWN))));
       default -> task(service, node, network);
     }
   }

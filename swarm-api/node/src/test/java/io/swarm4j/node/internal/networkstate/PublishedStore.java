@@ -144,15 +144,19 @@ public abstract class PublishedStore {
   }
 
   Task task(Service service, Node node, Network on) {
+    return task(service, node, on, TaskState.RUNNING);
+  }
+
+  Task task(Service service, Node node, Network on, TaskState state) {
     Task task =
         TaskBuilder.builder()
             .id(ids.task())
             .serviceId(service.id())
-            .specVersion(1)
+            .specVersion(service.specVersion())
             .slot(new SlotKey.Numbered(++lastAddress))
             .nodeId(node.id())
             .desiredState(TaskState.RUNNING)
-            .status(TaskStatus.of(TaskState.RUNNING, time.now(), "started"))
+            .status(TaskStatus.of(state, time.now(), "started"))
             .attachments(List.of(new Attachment(on.id(), Ip.v4(10, 0, 9, lastAddress), List.of())))
             .build();
     write(tx -> tx.put(task));
