@@ -12,11 +12,8 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataPathSocket.class);
-  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   private final KernelPlane plane;
-  private final Time time;
   private volatile Ip wanted;
   private volatile Ip advertised;
   private volatile Ip local;
@@ -47,16 +42,15 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
   /** Returns once the plane knows the addresses. Blocks. */
   static DataPathSocket open(
       Ip address, KernelPlane plane, Runnable enter, Time time, String name) {
-    DataPathSocket socket = new DataPathSocket(address, plane, time);
+    DataPathSocket socket = new DataPathSocket(address, plane);
     CompletableFuture<@Nullable Void> open = new CompletableFuture<>();
     time.newThreads(name).newThread(() -> socket.run(enter, open)).start();
     new Waiting(time).join(open);
     return socket;
   }
 
-  private DataPathSocket(Ip address, KernelPlane plane, Time time) {
+  private DataPathSocket(Ip address, KernelPlane plane) {
     this.plane = plane;
-    this.time = time;
     this.wanted = address;
     this.advertised = address;
     this.local = address;
@@ -67,7 +61,7 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     wanted = address;
   }
 
-  /** Where other nodes shall send to; {@link #advertised} follows within a second. */
+  /** Where other nodes shall send to; {@link #advertised} follows at the next {@link #check}. */
   Ip wanted() {
     return wanted;
   }
@@ -96,11 +90,10 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
     try {
       enter.run();
       try (DatagramSocket socket = new DatagramSocket()) {
-        socket.setSoTimeout((int) POLL_INTERVAL.toMillis());
         synchronized (this) {
           in = socket;
         }
-        check(socket.getLocalPort());
+        check();
         open.complete(null);
         listen(socket);
       }
@@ -113,26 +106,19 @@ final class DataPathSocket implements DataPathProbes.End, AutoCloseable {
 
   private void listen(DatagramSocket socket) throws IOException {
     byte[] bytes = new byte[DataPathProbes.BYTES];
-    Instant looked = time.now();
     while (true) {
       DatagramPacket packet = new DatagramPacket(bytes, bytes.length);
-      try {
-        socket.receive(packet);
-        receiver.accept(ByteBuffer.wrap(bytes, 0, packet.getLength()));
-      } catch (SocketTimeoutException quiet) {
-        looked = Instant.EPOCH;
-      }
-      if (Duration.between(looked, time.now()).abs().compareTo(POLL_INTERVAL) >= 0) {
-        looked = time.now();
-        check(socket.getLocalPort());
-      }
+      socket.receive(packet);
+      receiver.accept(ByteBuffer.wrap(bytes, 0, packet.getLength()));
     }
   }
 
-  private synchronized void check(int probes) {
-    if (closed) {
+  /** Follows the addresses of the host. On a thread in its network namespace. */
+  synchronized void check() {
+    if (closed || in == null) {
       return;
     }
+    int probes = in.getLocalPort();
     Ip address = wanted;
     Ip own = behind(address);
     if (!told || !own.equals(local) || !address.equals(advertised)) {

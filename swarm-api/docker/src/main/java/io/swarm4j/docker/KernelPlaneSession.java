@@ -10,10 +10,8 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.NodeDescription;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.Subnet;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.network.dataplane.kernel.KernelConfig.PublishedPort;
-import io.swarm4j.network.dataplane.kernel.KernelException;
 import io.swarm4j.network.dataplane.kernel.KernelNode;
 import io.swarm4j.network.dataplane.kernel.KernelPlane;
 import io.swarm4j.network.dataplane.kernel.MissingInterface;
@@ -49,17 +47,14 @@ import org.slf4j.LoggerFactory;
  */
 final class KernelPlaneSession {
   private static final Logger LOG = LoggerFactory.getLogger(KernelPlaneSession.class);
-  private static final Duration FLUSH_CHECK = Duration.ofSeconds(5);
-  private static final Duration ROUTES_CHECK = Duration.ofSeconds(2);
   private static final Duration OBSTACLE_AFTER = Duration.ofSeconds(8);
   private static final Duration WEAR_CHECK = Duration.ofMinutes(1);
 
   private final DataPathSocket path;
   private final Runnable enter;
   private final Loop loop;
-  private final Loop survey;
+  private final HostWatch host;
   private final HostSubnets hostSubnets = new HostSubnets();
-  private final AddressChanges addressChanges = new AddressChanges(Path.of("/proc/net"));
   private final KernelPlane plane;
   private final DockerRuntime runtime;
   private final AddressHolders holders = new AddressHolders();
@@ -89,8 +84,8 @@ final class KernelPlaneSession {
             .networkingBy(connection -> new KernelNetworking(connection, node, hostSubnets, enter))
             .build();
     path = DataPathSocket.open(address, plane, enter, time, name + "-data-path");
-    survey = time.newLoop(name + "-routes");
-    watchRoutes(namespace);
+    host = new HostWatch(namespace, enter, plane, hostSubnets, path::check, time, name);
+    host.start();
     if (runtime.engine().isPodman()) {
       runtime.work().execute(this::enableForwarding);
     }
@@ -122,29 +117,11 @@ final class KernelPlaneSession {
   /** Other nodes send to another address from now on. */
   void moveTo(Ip address) {
     path.moveTo(address);
+    host.moved();
   }
 
   private DataPathProbes probes() {
     return Objects.requireNonNull(probes, "the node has not begun");
-  }
-
-  /** Blocks. Looks less often at a router with very many routes. */
-  private void watchRoutes(NetworkNamespace namespace) {
-    Duration pause = ROUTES_CHECK;
-    try {
-      List<Subnet> routes = KernelPlane.hostRoutes(namespace);
-      hostSubnets.routes(routes);
-      Runnable list = () -> hostSubnets.addresses(KernelPlane.hostAddresses(namespace));
-      if (namespace.equals(NetworkNamespace.OWN)) {
-        addressChanges.ifChanged(list);
-      } else {
-        list.run();
-      }
-      pause = pause.plusMillis(routes.size());
-    } catch (KernelException unreadable) {
-      LOG.debug("the routes of the host are read again", unreadable);
-    }
-    survey.schedule(pause, () -> watchRoutes(namespace));
   }
 
   /** Removes all that was made, once the runtime has ended. */
@@ -164,8 +141,8 @@ final class KernelPlaneSession {
   private void unfollow() {
     Closeables.quietly(watch);
     Closeables.quietly(names);
+    host.close();
     path.close();
-    survey.close();
     loop.close();
   }
 
@@ -185,27 +162,12 @@ final class KernelPlaneSession {
     probes = new DataPathProbes(id, states, path, loop);
     path.tell(probes()::receive, made::refresh);
     loop.execute(() -> follow(made, start, states, feed));
-    loop.schedule(FLUSH_CHECK, this::watchForFlush);
     loop.schedule(WEAR_CHECK, this::watchForWear);
     node.complete(made);
   }
 
   private KernelNameSockets names() {
     return Objects.requireNonNull(names, "the node has not begun");
-  }
-
-  private void watchForFlush() {
-    plane
-        .restoreIfFlushed()
-        .whenComplete(
-            (restored, failure) -> {
-              if (failure != null) {
-                LOG.debug("the rules of the host are looked at again", failure);
-              } else if (restored) {
-                LOG.info("the swarm's rules in the host's firewall and routing are back in place");
-              }
-              loop.schedule(FLUSH_CHECK, this::watchForFlush);
-            });
   }
 
   private void watchForWear() {

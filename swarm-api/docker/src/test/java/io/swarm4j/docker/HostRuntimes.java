@@ -5,6 +5,7 @@ import com.sun.jna.NativeLibrary;
 import io.swarm4j.model.Ip;
 import io.swarm4j.network.dataplane.kernel.NetworkNamespace;
 import io.swarm4j.testing.DockerHosts.Host;
+import java.nio.file.Path;
 
 /** The kernel's data plane on hosts that are network namespaces, driven from this JVM. */
 final class HostRuntimes {
@@ -14,18 +15,18 @@ final class HostRuntimes {
   static KernelDocker on(Host host) {
     return KernelDocker.in(
         new NetworkNamespace(host.network().toString()),
-        () -> enter(host),
+        () -> enter(host.network()),
         EngineAddress.of(host.uri()),
         Ip.parse(host.address()));
   }
 
   /** Sockets belong to the namespace of the thread that makes them. */
-  private static void enter(Host host) {
+  static void enter(Path namespace) {
     NativeLibrary c = NativeLibrary.getInstance("c");
-    int file = c.getFunction("open").invokeInt(new Object[] {host.network().toString(), 0});
+    int file = c.getFunction("open").invokeInt(new Object[] {namespace.toString(), 0});
     Function setns = c.getFunction("setns");
     if (file < 0 || setns.invokeInt(new Object[] {file, 0x40000000}) != 0) {
-      throw new IllegalStateException("cannot enter " + host.network());
+      throw new IllegalStateException("cannot enter " + namespace);
     }
     c.getFunction("close").invokeInt(new Object[] {file});
   }

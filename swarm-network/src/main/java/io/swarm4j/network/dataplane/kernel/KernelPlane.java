@@ -1,5 +1,6 @@
 package io.swarm4j.network.dataplane.kernel;
 
+
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Fault;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class KernelPlane implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(KernelPlane.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration IDLE_ROUND = Duration.ofSeconds(5);
 
   private final Loop loop;
   private final NetworkNamespace host;
@@ -44,6 +46,7 @@ public final class KernelPlane implements AutoCloseable {
   private final @Nullable PortReservations reservations;
   private @Nullable KernelConfig inForce;
   private boolean certain;
+  private boolean watchingSessions;
   private volatile String noEncryption = "it is not known yet";
   private volatile String noIpv6 = "it is not known yet";
   private volatile boolean closed;
@@ -93,6 +96,7 @@ public final class KernelPlane implements AutoCloseable {
     boolean wasCertain = certain;
     certain = false;
     if (present != null && wasCertain && present.port() == config.port()) {
+      watchSessions();
       kernel.change(present, config);
     } else {
       kernel.replace(config);
@@ -101,6 +105,21 @@ public final class KernelPlane implements AutoCloseable {
     certain = true;
     reserve(config);
     return config.revision();
+  }
+
+  /** Ends the helper processes that have had no change for a while, until none is left. */
+  private void watchSessions() {
+    if (!watchingSessions) {
+      watchingSessions = true;
+      loop.schedule(
+          IDLE_ROUND,
+          () -> {
+            watchingSessions = false;
+            if (kernel.closeIdleSessions()) {
+              watchSessions();
+            }
+          });
+    }
   }
 
   /**
@@ -164,16 +183,13 @@ public final class KernelPlane implements AutoCloseable {
 
   /**
    * Puts the configuration in place again if the host's rules were flushed, as by the reload of a
-   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}. Meant
-   * to be called periodically: it also ends the helper processes of tasks that have had no change
-   * for several calls.
+   * firewall, and opens a firewall that has come since. Much cheaper than {@link #diagnose}.
    *
    * @return whether rules or routes were missing, or out of place
    */
   public CompletionStage<Boolean> restoreIfFlushed() {
     return onLoop(
         () -> {
-          kernel.tasks().closeIdleSessions();
           KernelConfig present = inForce;
           if (present == null) {
             return false;

@@ -27,6 +27,7 @@ final class KernelState {
   private Ip node;
   private Ip local;
   private int probes;
+  private int idleRounds;
 
   /** Whether the kernel can do what {@link StaleFlows} needs. */
   private boolean movesFlows;
@@ -181,6 +182,7 @@ final class KernelState {
 
   /** Turns one configuration, which is in force, into another. */
   void change(KernelConfig before, KernelConfig after) {
+    idleRounds = 0;
     Encryption last = encryption(before);
     Encryption next = encryption(after);
     EncryptionTable table = EncryptionTable.of(before, port(before));
@@ -249,6 +251,16 @@ final class KernelState {
     devices.removeAll();
     removeIsolation();
     routing.remove();
+  }
+
+  /** Called periodically after a change; returns whether a session may still be open. */
+  boolean closeIdleSessions() {
+    tasks.closeIdleSessions();
+    if (++idleRounds <= TaskNamespaces.IDLE_ROUNDS) {
+      return true;
+    }
+    session.close(); // the next change opens it again
+    return false;
   }
 
   void close() {

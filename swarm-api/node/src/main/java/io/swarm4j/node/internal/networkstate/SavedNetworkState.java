@@ -1,5 +1,6 @@
 package io.swarm4j.node.internal.networkstate;
 
+import io.swarm4j.internal.Closeables;
 import io.swarm4j.model.NodeId;
 import io.swarm4j.model.Payload;
 import io.swarm4j.model.StoreObject;
@@ -9,6 +10,9 @@ import io.swarm4j.node.internal.relay.HostDataPlane;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager;
 import io.swarm4j.node.internal.rpc.NodeProtocol.FromManager.Reachable;
 import io.swarm4j.node.internal.rpc.RecordMarshaller;
+import io.swarm4j.store.Change;
+import io.swarm4j.store.ChangeFeed;
+import io.swarm4j.store.Commit;
 import io.swarm4j.store.FollowedState;
 import io.swarm4j.store.View;
 import io.swarm4j.store.seal.KeyRing;
@@ -17,6 +21,7 @@ import io.swarm4j.store.seal.Seal;
 import io.swarm4j.store.seal.UnlockKey;
 import io.swarm4j.time.Chance;
 import io.swarm4j.time.Loop;
+import io.swarm4j.time.Timer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -50,6 +55,9 @@ public final class SavedNetworkState implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   static final Duration PERIOD = Duration.ofMillis(250);
+
+  /** While the state stays as it is, the node may still get another key. */
+  private static final Duration IDLE_PERIOD = Duration.ofSeconds(5);
 
   /**
    * A large state is saved less often. The pause follows its size and not the time of the last
@@ -115,6 +123,8 @@ public final class SavedNetworkState implements AutoCloseable {
     if (closed) {
       return;
     }
+    View before = state.view();
+    boolean idle = before == seen || before.revision() == 0;
     try {
       save();
       failing = false;
@@ -124,8 +134,45 @@ public final class SavedNetworkState implements AutoCloseable {
       }
       failing = true;
     }
+    if (idle) {
+      new Wait().begin(before);
+      return;
+    }
     Duration rest = REST_PER_OBJECT.multipliedBy(saved.size());
     loop.schedule(rest.compareTo(PERIOD) > 0 ? rest : PERIOD, this::check);
+  }
+
+  /** For the first change only: a busy state is checked by time, not for each commit. */
+  private final class Wait implements ChangeFeed.Listener {
+    private Timer timer = Timer.NONE;
+    private @Nullable AutoCloseable watch;
+
+    void begin(View from) {
+      timer = loop.schedule(IDLE_PERIOD, this::end);
+      watch = state.feed().follow(from.revision(), loop, this);
+      if (state.view() != from) {
+        end(); // a state that starts afresh may have the same revision
+      }
+    }
+
+    @Override
+    public void changed(Commit commit, List<Change> changes) {
+      end();
+    }
+
+    @Override
+    public void lost(long revision) {
+      end();
+    }
+
+    private void end() {
+      if (watch != null) {
+        Closeables.quietly(watch);
+        watch = null;
+        timer.cancel();
+        loop.execute(SavedNetworkState.this::check);
+      }
+    }
   }
 
   private void save() throws IOException {
