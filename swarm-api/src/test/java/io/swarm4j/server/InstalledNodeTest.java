@@ -172,8 +172,9 @@ class InstalledNodeTest {
     assertThat(withFakeJava("node")).doesNotContain("-XX:SharedArchiveFile=");
     withFakeJava("prepare");
     assertThat(home.resolve("lib").toFile().list((folder, name) -> name.startsWith("classes-")))
-        .singleElement()
-        .satisfies(archive -> assertThat(withFakeJava("node")).contains(archive));
+        .satisfiesExactlyInAnyOrder(
+            archive -> assertThat(withFakeJava("node")).contains(archive),
+            archive -> assertThat(withFakeJava("node --role worker")).contains(archive));
   }
 
   @Test

@@ -1,12 +1,17 @@
 package io.swarm4j.server;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.swarm4j.agent.jvm.JvmImages;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.model.UnavailableException;
 import io.swarm4j.node.SwarmNode;
+import io.swarm4j.time.internal.Subprocess;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -15,39 +20,69 @@ import picocli.CommandLine;
  * Starts a small swarm on loopback the way servers do, and ends: the JVM that runs it writes the
  * classes that this takes into an archive, from which later nodes have them at once. The machine's
  * own settings, Docker Engine and network devices are left alone.
+ *
+ * <p>The arguments, if any, are the command of a second JVM without its main class. That one runs
+ * only a worker, for an archive without the classes of a manager.
  */
 final class WarmUp {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long POLL_MILLIS = 20;
+  private static final String WORKER = "--worker";
 
   private final Path folder;
+  private final List<String> workerJvm;
 
-  private WarmUp(Path folder) {
+  private WarmUp(Path folder, List<String> workerJvm) {
     this.folder = folder;
+    this.workerJvm = workerJvm;
   }
 
   public static void main(String[] args) throws Exception {
     Main.line();
-    try (TemporaryFolder folder = TemporaryFolder.create()) {
-      WarmUp swarm = new WarmUp(folder.path());
-      swarm.run("m1", "runtime = process\ninit = true", swarm::addWorker);
-      swarm.run("m1", "runtime = process", swarm::addManager);
+    if (args.length > 0 && args[0].equals(WORKER)) {
+      String settings = new String(System.in.readAllBytes(), UTF_8); // they hold a token
+      new WarmUp(Path.of(args[1]), List.of()).run("w2", settings, (node, signal) -> {});
+    } else {
+      try (TemporaryFolder folder = TemporaryFolder.create()) {
+        WarmUp swarm = new WarmUp(folder.path(), List.of(args));
+        swarm.run("m1", "runtime = process\ninit = true", swarm::addWorker);
+        swarm.run("m1", "runtime = process", swarm::addManager);
+      }
     }
     System.exit(0); // no thread of a library shall keep it
   }
 
   /** Its Docker Engine is the first node, which speaks that API. */
   private void addWorker(SwarmNode first, EndSignal unused) throws Exception {
-    join(first, NodeRole.WORKER, "w1", "docker-host = unix://" + socket("m1").toUri().getRawPath());
+    String settings =
+        "docker-host = unix://" + socket("m1").toUri().getRawPath() + join(first, NodeRole.WORKER);
+    run("w1", settings, (node, signal) -> {});
+    if (!workerJvm.isEmpty()) {
+      runWorkerApart(settings);
+    }
+  }
+
+  /** Workers can do without their own archive, so a failure is only printed. */
+  private void runWorkerApart(String settings) {
+    List<String> command = new ArrayList<>(workerJvm);
+    command.addAll(List.of(WarmUp.class.getName(), WORKER, folder.toString()));
+    try {
+      ProcessBuilder worker = new ProcessBuilder(command).redirectErrorStream(true);
+      Subprocess.Result result = Subprocess.run(worker, settings, TIMEOUT.multipliedBy(3));
+      if (result.exitCode() != 0) {
+        System.err.println(result.output());
+      }
+    } catch (IOException failed) {
+      System.err.println(failed.getMessage());
+    }
   }
 
   private void addManager(SwarmNode first, EndSignal unused) throws Exception {
-    join(first, NodeRole.MANAGER, "m2", "runtime = process");
+    run("m2", "runtime = process" + join(first, NodeRole.MANAGER), (node, signal) -> {});
   }
 
-  private void join(SwarmNode first, NodeRole role, String name, String runtime) throws Exception {
-    String join = "join = " + first.joinToken(role) + " " + first.address();
-    run(name, runtime + "\n" + join, (node, signal) -> {});
+  private static String join(SwarmNode first, NodeRole role) {
+    return "\njoin = " + first.joinToken(role) + " " + first.address();
   }
 
   private void run(String name, String settings, NodeCommand.WhileRunning work) throws Exception {
