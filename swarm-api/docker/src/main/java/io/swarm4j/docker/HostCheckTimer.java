@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * #changed}.
  */
 final class HostCheckTimer {
-  /** For what no monitor tells, such as the first use of legacy iptables. */
+  /** For what no monitor tells, such as a chain's policy or the first use of legacy iptables. */
   static final Duration SLOW_POLL = Duration.ofMinutes(1);
 
   /** Changes come in groups, as in the reload of a firewall. */

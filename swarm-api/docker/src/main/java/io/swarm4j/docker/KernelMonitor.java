@@ -36,9 +36,9 @@ final class KernelMonitor implements AutoCloseable {
   /** Neither program says when it has subscribed. */
   private static final Duration STARTUP = Duration.ofSeconds(3);
 
-  /** Ends of transactions, elements of sets, and the content of the swarm's own tables. */
+  /** What the node itself does to its tables as services change. */
   static final Pattern IGNORED_RULES =
-      Pattern.compile("# new generation |\\w+ element |\\w+ \\w+ \\w+ swarm4j\\w* [^#]");
+      Pattern.compile("add rule \\w+ swarm4j\\w* |delete rule \\w+ swarm4j turns_");
 
   /** What concerns the interface of a container, by the names that Docker gives them. */
   static final Pattern IGNORED_ROUTES = Pattern.compile(".*\\bveth[0-9a-f]{7}\\b");
@@ -68,9 +68,13 @@ final class KernelMonitor implements AutoCloseable {
     this.loop = loop;
   }
 
-  /** Of nftables, and so of iptables unless that has the legacy back end. */
+  /**
+   * Of nftables, and so of iptables unless that has the legacy back end. A table that goes is told
+   * by its rules; a monitor of everything crashes at that in nftables 1.0.6.
+   */
   static KernelMonitor ofRules(NetworkNamespace host, Time time, String name, Loop loop) {
-    return new KernelMonitor(in(host, "nft monitor"), IGNORED_RULES, time, name + "-nft", loop);
+    List<String> command = in(host, "nft monitor rules");
+    return new KernelMonitor(command, IGNORED_RULES, time, name + "-nft", loop);
   }
 
   /** With links, because a link that goes down takes its routes of IPv4 along without notice. */

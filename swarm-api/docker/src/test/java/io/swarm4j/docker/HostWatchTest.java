@@ -94,7 +94,7 @@ class HostWatchTest {
       delimiter = '|',
       textBlock =
           """
-          nft | nft add table ip swarm4j; nft add chain ip swarm4j own; nft flush ruleset
+          nft | nft 'table ip swarm4j { chain own { accept; }; }'; nft flush ruleset
           nft | iptables-nft -A FORWARD -j DROP
           ip  | ip route add 10.1.0.0/16 dev eth0; ip route del 10.1.0.0/16
           ip  | ip rule add pref 100 table 5344; ip rule del pref 100
@@ -117,13 +117,12 @@ class HostWatchTest {
       delimiter = '|',
       textBlock =
           """
-          delete table ip swarm4j                                  | false
-          delete table inet swarm4j_scopes # handle 3              | false
-          add rule ip filter FORWARD comment "swarm4j" accept      | false
-          '# ERROR: We lost some netlink events!'                  | false
-          add element ip swarm4j here { 10.0.9.2 }                 | true
-          add chain ip swarm4j turns_6_80                          | true
-          '# new generation 7 by process 1 (nft)'                  | true
+          delete rule ip swarm4j output handle 3              | false
+          delete rule inet swarm4j_scopes input handle 3      | false
+          add rule ip filter FORWARD comment "swarm4j" accept | false
+          '# ERROR: We lost some netlink events!'             | false
+          add rule ip swarm4j turns_6_80 goto published2_tcp  | true
+          delete rule ip swarm4j turns_6_80 handle 9          | true
           """)
   void theSwarmsOwnChangesOfRulesBringNoCheck(String line, boolean ignored) {
     assertThat(KernelMonitor.IGNORED_RULES.matcher(line).lookingAt()).isEqualTo(ignored);
@@ -161,6 +160,7 @@ class HostWatchTest {
       plane.apply(KernelConfig.empty(1)).toCompletableFuture().join();
       watch.start();
       await(() -> monitors().size() == 2);
+      List<ProcessHandle> first = monitors();
       if (trouble.equals("dead monitors")) {
         monitors().forEach(ProcessHandle::destroyForcibly);
       } else if (trouble.equals("a burst")) {
@@ -174,6 +174,9 @@ class HostWatchTest {
 
       List<Subnet> routes = List.of(Subnet.parse("10.1.0.0/16"), Subnet.parse("192.0.2.0/24"));
       await(() -> subnets.complete(NodeDescription.UNKNOWN).hostSubnets().equals(routes));
+      if (trouble.equals("nothing")) {
+        assertThat(first).allMatch(ProcessHandle::isAlive);
+      }
     }
     await(() -> monitors().isEmpty());
   }
