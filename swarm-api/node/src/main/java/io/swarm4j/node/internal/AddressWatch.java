@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -21,19 +22,25 @@ final class AddressWatch {
   private static final Logger LOG = LoggerFactory.getLogger(AddressWatch.class);
   static final Duration PERIOD = Duration.ofSeconds(2);
 
+  /** An address that the host did not have may come at any time. */
+  private static final int MAX_SKIPPED = 30;
+
   private final String node;
   private final Loop loop;
   private final Supplier<HostAddresses> host;
+  private final Predicate<String> surelyHas;
   private final Consumer<AddressSelection> moved;
   private final Set<String> had = new HashSet<>();
   private AddressSelection places;
   private boolean missedBefore;
+  private int skipped = MAX_SKIPPED;
   private volatile List<String> troubles = List.of();
 
   /**
    * Looks at nothing before {@link #start}.
    *
    * @param node its name, for messages
+   * @param surelyHas is much cheaper than {@code host}, which lists the interface of each container
    * @param moved gets the new addresses, on the loop
    */
   AddressWatch(
@@ -41,11 +48,13 @@ final class AddressWatch {
       AddressSelection places,
       Loop loop,
       Supplier<HostAddresses> host,
+      Predicate<String> surelyHas,
       Consumer<AddressSelection> moved) {
     this.node = node;
     this.places = places;
     this.loop = loop;
     this.host = host;
+    this.surelyHas = surelyHas;
     this.moved = moved;
   }
 
@@ -69,8 +78,15 @@ final class AddressWatch {
 
   private void check() {
     loop.schedule(PERIOD, this::check);
+    if (!missedBefore
+        && skipped < MAX_SKIPPED
+        && inUse().filter(had::contains).allMatch(surelyHas)) {
+      skipped++;
+      return;
+    }
     try {
       compare(host.get());
+      skipped = 0;
     } catch (SwarmException failed) {
       LOG.debug("the addresses of the host are looked at again", failed);
     }

@@ -84,6 +84,11 @@ record HostAddresses(
     }
   }
 
+  /** Whether the host reaches an address from that address, which it then has. */
+  static boolean isOwnSource(String address) {
+    return address.equals(source(new HostPort(address, HostPort.DEFAULT_PORT)));
+  }
+
   boolean has(@Nullable String address) {
     return !linkOf(address).isEmpty();
   }

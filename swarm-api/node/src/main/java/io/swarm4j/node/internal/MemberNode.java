@@ -198,7 +198,13 @@ public final class MemberNode implements AutoCloseable {
                 () -> new Host(engineOptions(), watchLoop, local, local, plane), agentLoop, calls));
     AddressSelection places = Objects.requireNonNull(directory.places());
     addresses =
-        new AddressWatch(settings.hostname(), places, roles, HostAddresses::read, this::moveTo);
+        new AddressWatch(
+            settings.hostname(),
+            places,
+            roles,
+            HostAddresses::read,
+            HostAddresses::isOwnSource,
+            this::moveTo);
   }
 
   /** Looks for managers at these addresses, too. */

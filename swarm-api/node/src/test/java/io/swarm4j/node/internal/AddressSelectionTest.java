@@ -67,7 +67,13 @@ class AddressSelectionTest {
 
   private AddressWatch watch(AddressSelection places) {
     AddressWatch watch =
-        new AddressWatch("w1", places, time.newLoop("w1"), () -> host, now -> moves.add(at(now)));
+        new AddressWatch(
+            "w1",
+            places,
+            time.newLoop("w1"),
+            () -> host,
+            address -> host.has(address),
+            now -> moves.add(at(now)));
     watch.start();
     check(1);
     return watch;
