@@ -15,6 +15,9 @@ final class RateLimiter {
   private static final long NANOS_PER_BYTE_RECEIVED = 250; // 4 MB a second
   private static final long NANOS_PER_BYTE_SENT = 62; // 16 MB a second
 
+  /** A scope's requests may keep a thread busy for one part in so many. */
+  private static final int PER_WORK = 20;
+
   /** The share of time that can be used at once. */
   private static final Duration BURST = Duration.ofSeconds(10);
 
@@ -33,6 +36,14 @@ final class RateLimiter {
   /** Counts a write that was carried out, for which later requests wait. */
   void wrote(long now) {
     charge(PER_WRITE, now);
+  }
+
+  /**
+   * Counts the time that a request took, for which later ones wait. It may have been spent waiting,
+   * so it costs no more than a write.
+   */
+  void worked(long nanos, long now) {
+    charge(Duration.ofNanos(Math.min(PER_WORK * nanos, PER_WRITE.toNanos())), now);
   }
 
   /** Counts the bodies of a request and of its answer, for which later requests wait. */

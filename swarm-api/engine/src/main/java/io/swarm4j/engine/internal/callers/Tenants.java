@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -181,29 +182,37 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
         return endpoint.answer(request, permission);
       }
       rate.transferred(request.body().length, 0, loop.nanoTime());
-      return inTurn(
-          turns,
-          () ->
-              inTurn(
-                  turnsOfAll,
-                  () ->
-                      endpoint
-                          .answer(request, permission)
-                          .thenApply(response -> served(request, response))));
+      return inTurn(turns, () -> inTurn(turnsOfAll, () -> work(request, permission)));
     }
 
-    private Response served(Request request, Response response) {
+    private CompletionStage<Response> work(Request request, Permission permission) {
+      long begun = loop.nanoTime();
+      CompletionStage<Response> answer;
+      try {
+        answer = endpoint.answer(request, permission);
+      } catch (RuntimeException refusal) {
+        answer = CompletableFuture.failedFuture(refusal);
+      }
+      long took = loop.nanoTime() - begun;
+      return answer
+          .whenComplete((response, failure) -> count(request, response, took))
+          .thenApply(response -> isRead(request) ? bandwidth.limit(response) : response);
+    }
+
+    private void count(Request request, @Nullable Response response, long took) {
       long now = loop.nanoTime();
       if (response instanceof Response.Whole whole) {
         rate.transferred(0, whole.body().length, now);
       }
-      if (List.of("GET", "HEAD").contains(request.method())) {
-        return bandwidth.limit(response);
-      }
-      if (response.status() < 400) {
+      if (response != null && response.status() < 400 && !isRead(request)) {
         rate.wrote(now);
+      } else {
+        rate.worked(took, now);
       }
-      return response;
+    }
+
+    private static boolean isRead(Request request) {
+      return List.of("GET", "HEAD").contains(request.method());
     }
 
     /**

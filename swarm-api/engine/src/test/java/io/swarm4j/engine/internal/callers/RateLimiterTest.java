@@ -17,4 +17,16 @@ class RateLimiterTest {
     assertThat(limiter.acquire(0)).hasMillis(4);
     assertThat(limiter.acquire(Duration.ofSeconds(1).toNanos())).isZero();
   }
+
+  @Test
+  void costlyRequestsAndLargeBodiesCountMore() {
+    RateLimiter limiter = new RateLimiter(0);
+
+    limiter.transferred(40_000_000, 0, 0);
+    assertThat(limiter.delay(0)).isZero();
+    limiter.worked(Duration.ofMillis(1).toNanos(), 0);
+    assertThat(limiter.delay(0)).hasMillis(20);
+    limiter.worked(Duration.ofSeconds(30).toNanos(), 0);
+    assertThat(limiter.delay(0)).as("no more than a write").hasMillis(68);
+  }
 }
