@@ -197,7 +197,17 @@ class ImagePullTest {
                 .start();
         EngineApi api = EngineApi.of(swarm, "m1").unixSocket(dir.resolve("m1.sock")).start()) {
       DockerCli cli = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), dir);
-      cli.run("service", "create", "-d", "--name", "app", tag, "sleep", "1000").ok();
+      cli.run(
+              "service",
+              "create",
+              "-d",
+              "--stop-signal=KILL",
+              "--name",
+              "app",
+              tag,
+              "sleep",
+              "1000")
+          .ok();
       assertThat(swarm.services().await("app", Duration.ofSeconds(60)).isConverged()).isTrue();
 
       assertThat(
@@ -237,7 +247,7 @@ class ImagePullTest {
         EngineApi api = EngineApi.of(swarm, "m1").unixSocket(dir.resolve("m1.sock")).start()) {
       DockerCli cli = new DockerCli(DockerCli.installed().get(0), api.hosts().get(0), dir);
       cli.run(
-              "service create -d --no-resolve-image --with-registry-auth --name app "
+              "service create -d --no-resolve-image --with-registry-auth --stop-signal=KILL --name app "
                   .concat(tag + " sleep 1000")
                   .split(" "))
           .ok();

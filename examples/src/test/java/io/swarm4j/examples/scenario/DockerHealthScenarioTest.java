@@ -108,7 +108,8 @@ class DockerHealthScenarioTest extends DockerScenarioTest {
   @Feature({"N13", "N14"})
   void namesLeadToHealthyContainersOnly() throws Exception {
     lab.ok("network", "create", "-d", "overlay", "backend");
-    lab.create("asker", "--network", "backend", "swarm4j/base", "sleep", "100000");
+    lab.create(
+        "asker", "--network", "backend", "--stop-signal=KILL", "swarm4j/base", "sleep", "100000");
     lab.ok(
         "service",
         "create",
@@ -132,6 +133,7 @@ class DockerHealthScenarioTest extends DockerScenarioTest {
         "1",
         "--health-start-period",
         "1h",
+        "--stop-signal=KILL", // sleep ignores others
         "swarm4j/base",
         "sleep",
         "100000");

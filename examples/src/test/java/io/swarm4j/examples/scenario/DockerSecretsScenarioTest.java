@@ -93,6 +93,7 @@ class DockerSecretsScenarioTest extends DockerScenarioTest {
         "100ms",
         "--secret",
         "source=pass,target=key,uid=65534,gid=77,mode=0440",
+        "--stop-signal=KILL", // sleep ignores others
         "swarm4j/base",
         "sleep",
         "100000");

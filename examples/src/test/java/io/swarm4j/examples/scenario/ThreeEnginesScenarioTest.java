@@ -64,6 +64,7 @@ class ThreeEnginesScenarioTest extends ScenarioTest {
           keeper:
             image: swarm4j/base
             command: ["sleep", "100000"]
+            stop_signal: SIGKILL
             volumes: ["data:/data", "%s:/bound"]
             deploy:
               placement: {constraints: [node.hostname == NODE]}
