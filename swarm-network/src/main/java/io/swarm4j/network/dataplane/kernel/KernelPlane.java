@@ -1,6 +1,5 @@
 package io.swarm4j.network.dataplane.kernel;
 
-
 import io.swarm4j.model.Check;
 import io.swarm4j.model.ClusterSpec;
 import io.swarm4j.model.Fault;
