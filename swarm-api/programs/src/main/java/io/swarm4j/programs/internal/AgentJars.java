@@ -36,6 +36,7 @@ final class AgentJars {
           "Addresses",
           "Datagrams",
           "Datagrams$Answer",
+          "Datagrams$Destination",
           "Names",
           "Natives",
           "NoNativeTransports",

@@ -95,7 +95,8 @@ final class AgentServer implements AutoCloseable {
           bound(
               Integer.parseInt(words[0]),
               Integer.parseInt(words[1]),
-              Boolean.parseBoolean(words[2]));
+              Boolean.parseBoolean(words[2]),
+              Boolean.parseBoolean(words[3]));
       case Parent.CONNECT -> {
         Ip to = ip(words[0]);
         int port = Integer.parseInt(words[1]);
@@ -108,11 +109,11 @@ final class AgentServer implements AutoCloseable {
     };
   }
 
-  private String bound(int port, int machinePort, boolean serves) {
+  private String bound(int port, int machinePort, boolean stream, boolean serves) {
     if (serves) {
       further.forward(port);
     }
-    network.bound(port, machinePort, serves);
+    network.bound(port, machinePort, stream, serves);
     return "";
   }
 

@@ -49,8 +49,8 @@ final class TaskNetwork {
   /** Where all share 127.0.0.1: the tasks that are connecting to this one, by source port. */
   private final Map<Integer, Ip> callers = new ConcurrentHashMap<>();
 
-  /** Where all share 127.0.0.1: the task's own ports, by those of the machine. */
-  private final Map<Integer, Integer> bound = new ConcurrentHashMap<>();
+  /** Where all share 127.0.0.1: the task's UDP ports, by those of the machine it bound last. */
+  private final Map<Integer, Integer> datagramPorts = new ConcurrentHashMap<>();
 
   TaskNetwork(TaskContext context, boolean externalNames, Map<Ip, TaskNetwork> peers) {
     this.context = context;
@@ -188,9 +188,13 @@ final class TaskNetwork {
   }
 
   /** Notes that the program has bound a port. */
-  void bound(int port, int machinePort, boolean serves) {
+  void bound(int port, int machinePort, boolean stream, boolean serves) {
     if (shared != null) {
-      bound.put(machinePort, port);
+      if (!stream) {
+        // The agent reports no close, because a datagram may be read after it.
+        peers.values().forEach(former -> former.datagramPorts.remove(machinePort));
+        datagramPorts.put(machinePort, port);
+      }
       if (serves || port != machinePort || place(port) == 0) {
         shared.opened(addresses, port, machinePort);
       }
@@ -263,14 +267,14 @@ final class TaskNetwork {
     return direct != null || relays == null ? direct : relays.caller(machinePort);
   }
 
-  /** The port of a program that a port of the machine stands for; null if there is none. */
+  /** The port of a program that a UDP port of the machine stands for; null if there is none. */
   @Nullable InetSocketAddress sender(int machinePort) {
     Ip relayed = relays == null ? null : relays.sender(machinePort);
     if (relayed != null) {
       return new InetSocketAddress(relayed.toInetAddress(), machinePort);
     }
     for (TaskNetwork peer : peers.values()) {
-      Integer port = peer.bound.get(machinePort);
+      Integer port = peer.datagramPorts.get(machinePort);
       if (port != null) {
         return new InetSocketAddress(peer.address().toInetAddress(), port);
       }

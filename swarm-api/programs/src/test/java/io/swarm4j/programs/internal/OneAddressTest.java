@@ -3,14 +3,18 @@ package io.swarm4j.programs.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.Swarm;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.List;
 import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
@@ -27,7 +31,9 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 class OneAddressTest {
   private static final String MACHINE =
       "ip link set lo up && ip address del 127.0.0.1/8 dev lo"
-          + " && ip address add 127.0.0.1/32 dev lo && exec \"$@\"";
+          + " && ip address add 127.0.0.1/32 dev lo";
+  private static final String FEW_PORTS =
+      "echo 40000 40299 > /proc/sys/net/ipv4/ip_local_port_range";
 
   /** This JDK, and the newest that is installed beside it. */
   static Stream<Path> jdks() throws IOException {
@@ -50,6 +56,15 @@ class OneAddressTest {
   @ParameterizedTest
   @MethodSource("jdks")
   void programsHaveTheNetworkOfAContainer(Path jdk) throws Exception {
+    assertPasses(Inside.class, MACHINE, jdk);
+  }
+
+  @Test
+  void aDatagramComesFromItsTaskWhicheverSocketHasOrHadThePortsNumber() throws Exception {
+    assertPasses(ReusedPorts.class, MACHINE + " && " + FEW_PORTS, JavaCommand.OWN_HOME);
+  }
+
+  private static void assertPasses(Class<?> main, String setUp, Path jdk) throws Exception {
     Surroundings.require(
         Files.isWritable(Path.of("/proc/sys/kernel/hostname")) && Files.exists(Path.of("/sbin/ip")),
         "Linux, root and iproute2");
@@ -59,7 +74,7 @@ class OneAddressTest {
                 "--net",
                 "sh",
                 "-c",
-                MACHINE,
+                setUp + " && exec \"$@\"",
                 "sh",
                 JavaCommand.OWN_HOME.resolve("bin/java").toString(),
                 "-Xmx256m",
@@ -67,12 +82,42 @@ class OneAddressTest {
                 "-Dswarm4j.test.java=" + jdk,
                 "-cp",
                 System.getProperty("java.class.path"),
-                Inside.class.getName())
+                main.getName())
             .redirectErrorStream(true)
             .start();
     String output = new String(machine.getInputStream().readAllBytes(), UTF_8);
 
     assertThat(machine.waitFor()).as(output).isZero();
+  }
+
+  /** Tasks send in turn from all UDP ports, and hence from the numbers of all TCP listeners. */
+  static final class ReusedPorts {
+    private ReusedPorts() {}
+
+    public static void main(String[] args) {
+      try (Swarm swarm = Swarm.builder().workers(1).image("peer", Peers.PROGRAM).start()) {
+        Peers.deploy(
+            swarm,
+            """
+            services:
+              first: {image: peer, ports: ["7080"]}
+              second: {image: peer, ports: ["7080"]}
+              server: {image: peer, hostname: member}
+            """);
+        SoftAssertions softly = new SoftAssertions();
+        for (String name : List.of("member", "server")) {
+          for (String client : List.of("first", "second")) {
+            softly
+                .assertThat(Peers.ask(swarm, client, "sweep," + name))
+                .isEqualTo("member " + Peers.ask(swarm, client, "address") + " " + Peer.UDP);
+            softly
+                .assertThat(Peers.ask(swarm, client, "asynchronous,localhost,7003"))
+                .endsWith(" 7003");
+          }
+        }
+        softly.assertAll();
+      }
+    }
   }
 
   /** What runs on that machine. */

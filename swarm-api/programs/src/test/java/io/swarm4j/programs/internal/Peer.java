@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -23,8 +24,12 @@ import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Hashtable;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
@@ -144,6 +149,7 @@ public final class Peer {
               .collect(Collectors.joining(" "));
       case "dns" -> askNameServer(words[1]);
       case "bind" -> bind(words);
+      case "sweep" -> sweep(new InetSocketAddress(words[1], UDP));
       default -> call(words[0], words[1], Integer.parseInt(words[2]));
     };
   }
@@ -153,6 +159,34 @@ public final class Peer {
     try (ServerSocket socket = new ServerSocket(port, 0, InetAddress.getByName(words[1]))) {
       return "bound " + socket.getLocalPort();
     }
+  }
+
+  /** The different answers to a datagram from each UDP port that is free. */
+  private static String sweep(InetSocketAddress to) throws IOException {
+    List<DatagramSocket> sockets = new ArrayList<>();
+    Set<String> answers = new TreeSet<>();
+    try {
+      while (true) {
+        DatagramSocket socket = new DatagramSocket();
+        sockets.add(socket);
+        answers.add(exchange(socket, to));
+      }
+    } catch (BindException noneLeft) {
+      return String.join(", ", answers);
+    } finally {
+      sockets.forEach(DatagramSocket::close);
+    }
+  }
+
+  private static String exchange(DatagramSocket socket, InetSocketAddress to) throws IOException {
+    socket.setSoTimeout(20_000);
+    socket.send(new DatagramPacket(new byte[1], 1, to));
+    DatagramPacket reply = new DatagramPacket(new byte[100], 100);
+    socket.receive(reply);
+    if (!reply.getSocketAddress().equals(to)) {
+      throw new IOException("a reply from " + reply.getSocketAddress());
+    }
+    return new String(reply.getData(), 0, reply.getLength(), UTF_8);
   }
 
   @SuppressWarnings({"JdkObsolete", "BanJNDI"}) // the JDK's one client of DNS
@@ -196,14 +230,7 @@ public final class Peer {
       }
       case "datagram" -> {
         try (DatagramSocket socket = new DatagramSocket()) {
-          socket.setSoTimeout(20_000);
-          socket.send(new DatagramPacket(new byte[1], 1, to));
-          DatagramPacket reply = new DatagramPacket(new byte[100], 100);
-          socket.receive(reply);
-          if (!reply.getSocketAddress().equals(to)) {
-            throw new IOException("a reply from " + reply.getSocketAddress());
-          }
-          buffer.put(reply.getData(), 0, reply.getLength());
+          return exchange(socket, to);
         }
       }
       case "connected" -> {

@@ -27,10 +27,20 @@ public final class Datagrams {
   private static final Map<String, Answer> ANSWERS = new ConcurrentHashMap<>();
 
   /** For each socket, what the places that it has sent to stand for. */
-  private static final Map<Object, Map<InetSocketAddress, InetSocketAddress>> MEANT =
-      new WeakHashMap<>();
+  private static final Map<Object, Map<InetSocketAddress, Destination>> MEANT = new WeakHashMap<>();
 
   private record Answer(String text, long at) {}
+
+  /**
+   * What the program has sent to.
+   *
+   * @param owner that of the machine's port at the time
+   */
+  private record Destination(InetSocketAddress address, String owner) {
+    boolean isTakenOverBy(String sender) {
+      return !owner.isEmpty() && !sender.isEmpty() && !sender.equals(owner);
+    }
+  }
 
   private Datagrams() {}
 
@@ -43,13 +53,21 @@ public final class Datagrams {
   /** The sender of the datagram that a channel has just received. */
   public static InetSocketAddress source(Object channel) throws IOException {
     InetSocketAddress actual = (InetSocketAddress) Natives.call(SOURCE, channel);
-    InetSocketAddress meant = meant(Natives.call(DESCRIPTOR, channel)).get(actual);
-    if (meant != null) {
-      return meant;
+    Destination meant = meant(Natives.call(DESCRIPTOR, channel)).get(actual);
+    String sender = owner(actual);
+    if (meant != null && !meant.isTakenOverBy(sender)) {
+      return meant.address;
     }
-    boolean shared = Settings.MAPPED && Addresses.MACHINE.equals(actual.getAddress());
-    String sender = shared ? ask(Parent.SENDER, "" + actual.getPort()) : "";
     return sender.isEmpty() ? actual : Addresses.socket(sender);
+  }
+
+  /**
+   * The address and port that a port of the machine stands for; empty for none. Never cached,
+   * because another task can get the port as soon as it is closed.
+   */
+  private static String owner(InetSocketAddress place) throws IOException {
+    boolean shared = Settings.MAPPED && Addresses.MACHINE.equals(place.getAddress());
+    return shared ? Parent.ask(Parent.SENDER, "" + place.getPort()) : "";
   }
 
   static InetSocketAddress route(FileDescriptor fd, InetSocketAddress target) throws IOException {
@@ -57,7 +75,7 @@ public final class Datagrams {
     if (route.equals(target)) {
       meant(fd).remove(route);
     } else {
-      meant(fd).put(route, target);
+      meant(fd).put(route, new Destination(target, owner(route)));
     }
     return route;
   }
@@ -68,18 +86,18 @@ public final class Datagrams {
     }
     boolean localhost = Addresses.isLocalhost(address);
     if (localhost && Sockets.hasBoundDatagrams(port)) {
-      return Addresses.socket(ask(Parent.SEND, Addresses.text(Addresses.OWN, port)));
+      return placeOf(Addresses.OWN, port);
     }
     // What comes from the machine or its balancer has 127.0.0.1 as sender, and needs its reply.
     if (address.isMulticastAddress() || (localhost && port != DNS)) {
       return new InetSocketAddress(address, port);
     }
-    return Addresses.socket(ask(Parent.SEND, Addresses.text(address, port)));
+    return placeOf(address, port);
   }
 
-  private static Map<InetSocketAddress, InetSocketAddress> meant(Object fd) {
+  private static Map<InetSocketAddress, Destination> meant(Object fd) {
     synchronized (MEANT) {
-      Map<InetSocketAddress, InetSocketAddress> known = MEANT.get(fd);
+      Map<InetSocketAddress, Destination> known = MEANT.get(fd);
       if (known == null) {
         known = new ConcurrentHashMap<>();
         MEANT.put(fd, known);
@@ -88,17 +106,17 @@ public final class Datagrams {
     }
   }
 
-  private static String ask(String question, String arguments) throws IOException {
-    String key = question + arguments;
+  private static InetSocketAddress placeOf(InetAddress address, int port) throws IOException {
+    String key = Addresses.text(address, port);
     long now = System.nanoTime();
     Answer answer = ANSWERS.get(key);
     if (answer == null || now - answer.at > FRESH_NANOS) {
       if (ANSWERS.size() > MAX_ANSWERS) {
         ANSWERS.clear();
       }
-      answer = new Answer(Parent.ask(question, arguments), now);
+      answer = new Answer(Parent.ask(Parent.SEND, key), now);
       ANSWERS.put(key, answer);
     }
-    return answer.text;
+    return Addresses.socket(answer.text);
   }
 }

@@ -25,7 +25,7 @@ public final class Parent {
   /** {@code PORT}: the port of the machine that is to stand for it; 0 for any. */
   public static final String PLACE = "place";
 
-  /** {@code PORT MACHINE-PORT SERVES}: notes a bound port, and whether it serves TCP. */
+  /** {@code PORT MACHINE-PORT TCP SERVES}: notes a bound port, and whether it serves TCP. */
   public static final String BOUND = "bound";
 
   /** {@code ADDRESS PORT SOURCE-PORT}: the address and port that a connection has to go to. */

@@ -16,8 +16,11 @@ public final class Sockets {
   /** The same for UDP. */
   private static final Map<Integer, InetAddress> DATAGRAMS = new ConcurrentHashMap<>();
 
-  /** For ports of the machine, those that the program takes them for. */
-  private static final Map<Integer, Integer> SHOWN = new ConcurrentHashMap<>();
+  /** For TCP ports of the machine, those that the program takes them for. */
+  private static final Map<Integer, Integer> SHOWN_STREAMS = new ConcurrentHashMap<>();
+
+  /** The same for UDP, where the machine gives out the same numbers once more. */
+  private static final Map<Integer, Integer> SHOWN_DATAGRAMS = new ConcurrentHashMap<>();
 
   private Sockets() {}
 
@@ -44,7 +47,7 @@ public final class Sockets {
       }
       Natives.bind(fd, ipv6, exclusive, Addresses.BOUND, 0);
       if (!lost) { // one port of two addresses, such as 127.0.0.1 and ::1: the first gets all
-        SHOWN.put(Natives.localPort(fd), port);
+        shownPorts(fd).put(Natives.localPort(fd), port);
         return;
       }
     }
@@ -52,14 +55,18 @@ public final class Sockets {
     int shown = port == 0 ? actual : port;
     bound.put(shown, address);
     if (shown == actual) {
-      SHOWN.remove(actual);
+      shownPorts(fd).remove(actual);
     } else {
-      SHOWN.put(actual, shown);
+      shownPorts(fd).put(actual, shown);
     }
     boolean serves = stream && port != 0;
     if (serves || Settings.MAPPED) {
-      Parent.ask(Parent.BOUND, shown + " " + actual + " " + serves);
+      Parent.ask(Parent.BOUND, shown + " " + actual + " " + stream + " " + serves);
     }
+  }
+
+  private static Map<Integer, Integer> shownPorts(FileDescriptor fd) throws IOException {
+    return Natives.isStream(fd) ? SHOWN_STREAMS : SHOWN_DATAGRAMS;
   }
 
   private static boolean overlap(InetAddress one, InetAddress other) {
@@ -95,6 +102,7 @@ public final class Sockets {
     // A socket with the task's address could not leave the machine.
     if (Addresses.isOnMachine(to) && Natives.localPort(fd) == 0) {
       Natives.bind(fd, ipv6, false, Addresses.BOUND, 0);
+      SHOWN_STREAMS.remove(Natives.localPort(fd));
     }
     if (!Settings.MAPPED && !Settings.RELAYED) {
       return new InetSocketAddress(to, port);
@@ -123,7 +131,7 @@ public final class Sockets {
   /** The port that the program has asked for. */
   public static int localPort(FileDescriptor fd) throws IOException {
     int actual = Natives.localPort(fd);
-    return SHOWN.getOrDefault(actual, actual);
+    return shownPorts(fd).getOrDefault(actual, actual);
   }
 
   /** The task's address, also where 127.0.0.1 stands for it. */
