@@ -50,9 +50,11 @@ public final class PortMap {
    */
   public void opened(Collection<Ip> addresses, int port, int machinePort) {
     boolean changed = false;
-    for (Ip address : addresses) {
-      Integer before = ofTasks.put(new Place(address, port), machinePort);
-      changed |= before == null || before != machinePort;
+    synchronized (this) { // else a reservation that is under way replaces the open port
+      for (Ip address : addresses) {
+        Integer before = ofTasks.put(new Place(address, port), machinePort);
+        changed |= before == null || before != machinePort;
+      }
     }
     if (changed) {
       watchers.forEach(Runnable::run);

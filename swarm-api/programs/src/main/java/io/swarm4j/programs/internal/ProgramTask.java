@@ -241,7 +241,9 @@ final class ProgramTask implements TaskExtension {
 
   @Override
   public boolean listensOn(int port, InetSocketAddress place, BooleanSupplier accepted) {
-    boolean open = accepted.getAsBoolean() && !isOnAllAddresses(place);
+    // Until the program binds it, any other socket can take the port that was chosen for it.
+    boolean unbound = invocation.isJava() && network.isMapped() && !network.ports().contains(port);
+    boolean open = !unbound && accepted.getAsBoolean() && !isOnAllAddresses(place);
     listened |= open;
     if (!open) {
       report();

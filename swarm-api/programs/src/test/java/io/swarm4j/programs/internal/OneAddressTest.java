@@ -2,15 +2,26 @@ package io.swarm4j.programs.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.swarm4j.Program;
 import io.swarm4j.Swarm;
+import io.swarm4j.model.ServiceId;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Task;
 import io.swarm4j.testing.Surroundings;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
@@ -62,6 +73,11 @@ class OneAddressTest {
   @Test
   void aDatagramComesFromItsTaskWhicheverSocketHasOrHadThePortsNumber() throws Exception {
     assertPasses(ReusedPorts.class, MACHINE + " && " + FEW_PORTS, JavaCommand.OWN_HOME);
+  }
+
+  @Test
+  void aProgramIsNotReadyWhenAnotherSocketTakesThePortThatWasChosenForIt() throws Exception {
+    assertPasses(TakenPorts.class, MACHINE + " && " + FEW_PORTS, JavaCommand.OWN_HOME);
   }
 
   private static void assertPasses(Class<?> main, String setUp, Path jdk) throws Exception {
@@ -116,6 +132,35 @@ class OneAddressTest {
           }
         }
         softly.assertAll();
+      }
+    }
+  }
+
+  /** The machine listens on all free ports, while a task never opens the one that it declares. */
+  static final class TakenPorts {
+    private static final List<ServerSocket> TAKEN = new ArrayList<>();
+
+    private TakenPorts() {}
+
+    public static void main(String[] args) {
+      Program program = Peers.PROGRAM.withPorts(7099);
+      try (Swarm swarm = Swarm.builder().workers(1).image("peer", program).start()) {
+        ServiceId deaf = swarm.services().create(ServiceSpec.of("deaf", "peer")).id();
+        Predicate<Task> probed = task -> task.status().err().contains(Peer.HTTP + "]");
+        assertThat(swarm.await(view -> view.tasksOf(deaf).stream().anyMatch(probed), Peers.LIMIT))
+            .isTrue();
+
+        assertThatExceptionOfType(BindException.class).isThrownBy(TakenPorts::takeAll);
+
+        assertThat(swarm.services().await("deaf", Duration.ofSeconds(3)).isConverged())
+            .as("converged")
+            .isFalse();
+      }
+    }
+
+    private static void takeAll() throws IOException {
+      while (true) {
+        TAKEN.add(new ServerSocket(0, 0, InetAddress.getLoopbackAddress()));
       }
     }
   }
