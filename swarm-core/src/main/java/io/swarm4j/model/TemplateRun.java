@@ -1,15 +1,16 @@
 package io.swarm4j.model;
 
-import io.swarm4j.model.TemplateTree.Action;
-import io.swarm4j.model.TemplateTree.Application;
-import io.swarm4j.model.TemplateTree.Block;
-import io.swarm4j.model.TemplateTree.Group;
-import io.swarm4j.model.TemplateTree.Literal;
-import io.swarm4j.model.TemplateTree.Mistake;
-import io.swarm4j.model.TemplateTree.Part;
-import io.swarm4j.model.TemplateTree.Reference;
-import io.swarm4j.model.TemplateTree.Term;
-import io.swarm4j.model.TemplateTree.Text;
+import io.swarm4j.model.internal.TemplateFunctions;
+import io.swarm4j.model.internal.TemplateTree.Action;
+import io.swarm4j.model.internal.TemplateTree.Application;
+import io.swarm4j.model.internal.TemplateTree.Block;
+import io.swarm4j.model.internal.TemplateTree.Group;
+import io.swarm4j.model.internal.TemplateTree.Literal;
+import io.swarm4j.model.internal.TemplateTree.Mistake;
+import io.swarm4j.model.internal.TemplateTree.Part;
+import io.swarm4j.model.internal.TemplateTree.Reference;
+import io.swarm4j.model.internal.TemplateTree.Term;
+import io.swarm4j.model.internal.TemplateTree.Text;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

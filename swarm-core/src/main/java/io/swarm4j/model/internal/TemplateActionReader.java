@@ -1,12 +1,14 @@
-package io.swarm4j.model;
+package io.swarm4j.model.internal;
 
-import io.swarm4j.model.TemplateTree.Action;
-import io.swarm4j.model.TemplateTree.Application;
-import io.swarm4j.model.TemplateTree.Group;
-import io.swarm4j.model.TemplateTree.Literal;
-import io.swarm4j.model.TemplateTree.Mistake;
-import io.swarm4j.model.TemplateTree.Reference;
-import io.swarm4j.model.TemplateTree.Term;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.TemplateTree.Action;
+import io.swarm4j.model.internal.TemplateTree.Application;
+import io.swarm4j.model.internal.TemplateTree.Group;
+import io.swarm4j.model.internal.TemplateTree.Literal;
+import io.swarm4j.model.internal.TemplateTree.Mistake;
+import io.swarm4j.model.internal.TemplateTree.Reference;
+import io.swarm4j.model.internal.TemplateTree.Term;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

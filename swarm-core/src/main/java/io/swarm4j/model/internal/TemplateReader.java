@@ -1,13 +1,15 @@
-package io.swarm4j.model;
+package io.swarm4j.model.internal;
 
-import io.swarm4j.model.TemplateTree.Action;
-import io.swarm4j.model.TemplateTree.Block;
-import io.swarm4j.model.TemplateTree.Group;
-import io.swarm4j.model.TemplateTree.Literal;
-import io.swarm4j.model.TemplateTree.Mistake;
-import io.swarm4j.model.TemplateTree.Part;
-import io.swarm4j.model.TemplateTree.Reference;
-import io.swarm4j.model.TemplateTree.Text;
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.TemplateTree.Action;
+import io.swarm4j.model.internal.TemplateTree.Block;
+import io.swarm4j.model.internal.TemplateTree.Group;
+import io.swarm4j.model.internal.TemplateTree.Literal;
+import io.swarm4j.model.internal.TemplateTree.Mistake;
+import io.swarm4j.model.internal.TemplateTree.Part;
+import io.swarm4j.model.internal.TemplateTree.Reference;
+import io.swarm4j.model.internal.TemplateTree.Text;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +18,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Cuts the text of a {@link Template} into its parts, and continues after errors. */
-final class TemplateReader {
+public final class TemplateReader {
   private static final int MAX_SHOWN = 40;
   private static final int DEEPEST = 100;
   private static final Set<String> BLOCKS = Set.of("if", "with", "range");
@@ -28,7 +30,7 @@ final class TemplateReader {
 
   /** What stands in double braces, without the dashes that trim. */
   private record Tag(String source, String keyword, String rest) {
-    static Tag of(String source, String inner) {
+    public static Tag of(String source, String inner) {
       int end = 0;
       while (end < inner.length() && Character.isLetter(inner.charAt(end))) {
         end++;
@@ -58,7 +60,7 @@ final class TemplateReader {
    *
    * @param mistakes is told each action that is not understood
    */
-  static List<Part> read(String text, BiConsumer<String, Mistake> mistakes) {
+  public static List<Part> read(String text, BiConsumer<String, Mistake> mistakes) {
     TemplateReader reader = new TemplateReader(text, mistakes);
     List<Part> parts = new ArrayList<>();
     Scope scope = new Scope(null, new HashSet<>(), true);

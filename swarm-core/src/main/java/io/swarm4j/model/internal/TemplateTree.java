@@ -1,15 +1,17 @@
-package io.swarm4j.model;
+package io.swarm4j.model.internal;
 
+import io.swarm4j.model.Fault;
+import io.swarm4j.model.Template;
 import java.util.List;
 
 /** What a {@link Template} consists of once it is read. */
-final class TemplateTree {
+public final class TemplateTree {
   private TemplateTree() {}
 
   /** A part of the text. */
-  sealed interface Part {}
+  public sealed interface Part {}
 
-  record Text(String text) implements Part {}
+  public record Text(String text) implements Part {}
 
   /**
    * What stands in double braces.
@@ -18,57 +20,57 @@ final class TemplateTree {
    * @param variables those that get its value, in place of the text
    * @param declares whether they are new
    */
-  record Action(String source, List<String> variables, boolean declares, Term value)
+  public record Action(String source, List<String> variables, boolean declares, Term value)
       implements Part {}
 
   /** What lies between {@code if}, {@code with} or {@code range} and its {@code end}. */
-  record Block(String keyword, Action head, List<Part> body, List<Part> otherwise)
+  public record Block(String keyword, Action head, List<Part> body, List<Part> otherwise)
       implements Part {}
 
   /** What has a value: a string, a number, a truth value, the labels, or a {@link Group}. */
-  sealed interface Term {}
+  public sealed interface Term {}
 
-  record Literal(Object value) implements Term {}
+  public record Literal(Object value) implements Term {}
 
   /**
    * A variable, or the dot, and the fields of it.
    *
    * @param path such as {@code Task.Slot}; may be empty
    */
-  record Reference(String variable, String path) implements Term {
-    static final String DOT = ".";
-    static final String ROOT = "$";
+  public record Reference(String variable, String path) implements Term {
+    public static final String DOT = ".";
+    public static final String ROOT = "$";
   }
 
   /** A function; in a pipeline, what comes before it is its last argument. */
-  record Application(String function, List<Term> arguments) implements Term {}
+  public record Application(String function, List<Term> arguments) implements Term {}
 
   /** The fields that begin alike, such as those of {@code Node}; the empty path has all. */
-  record Group(String path) {
-    static final String LABELS = "Service.Labels";
+  public record Group(String path) {
+    public static final String LABELS = "Service.Labels";
 
-    static boolean exists(String path) {
+    public static boolean exists(String path) {
       return path.isEmpty()
           || Template.FIELDS.stream().anyMatch(each -> each.startsWith(path + "."));
     }
   }
 
   /** Why an action cannot be read or carried out; the message says what is expected of it. */
-  static final class Mistake extends RuntimeException {
+  public static final class Mistake extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Fault.Code code;
 
-    Mistake(String expected) {
+    public Mistake(String expected) {
       this(Fault.Code.INVALID, expected);
     }
 
-    Mistake(Fault.Code code, String expected) {
+    public Mistake(Fault.Code code, String expected) {
       super(expected, null, false, false);
       this.code = code;
     }
 
-    static Mistake unknown() {
+    public static Mistake unknown() {
       return new Mistake(
           Fault.Code.UNKNOWN_REFERENCE,
           "one of the known placeholders, .Service.{ID,Name,Labels,Labels.x},"
@@ -78,7 +80,7 @@ final class TemplateTree {
     }
 
     /** The same for people. */
-    Fault of(String component, String source) {
+    public Fault of(String component, String source) {
       return new Fault(code, component, source, String.valueOf(getMessage()));
     }
   }

@@ -1,9 +1,10 @@
-package io.swarm4j.model;
+package io.swarm4j.model.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.swarm4j.model.TemplateTree.Group;
-import io.swarm4j.model.TemplateTree.Mistake;
+import io.swarm4j.model.Template;
+import io.swarm4j.model.internal.TemplateTree.Group;
+import io.swarm4j.model.internal.TemplateTree.Mistake;
 import java.net.URLEncoder;
 import java.util.Iterator;
 import java.util.List;
@@ -15,9 +16,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** The functions of a {@link Template} that depend on their arguments alone, as Go has them. */
-final class TemplateFunctions {
+public final class TemplateFunctions {
   /** Those that ask {@link Template.Values#call}. */
-  static final List<String> LOOK_UPS = List.of("secret", "config", "env");
+  public static final List<String> LOOK_UPS = List.of("secret", "config", "env");
 
   static final List<String> NAMES =
       List.of(
@@ -29,7 +30,7 @@ final class TemplateFunctions {
   private TemplateFunctions() {}
 
   /** Throws a {@link Mistake}, which shows no value, if the arguments do not fit. */
-  static Object apply(String name, List<Object> arguments) {
+  public static Object apply(String name, List<Object> arguments) {
     return switch (name) {
       case "not" -> !isTrue(count(name, arguments, 1, 1).get(0));
       case "eq" ->
@@ -61,7 +62,7 @@ final class TemplateFunctions {
     };
   }
 
-  static <T> List<T> count(String name, List<T> arguments, int least, int most) {
+  public static <T> List<T> count(String name, List<T> arguments, int least, int most) {
     if (arguments.size() < least || arguments.size() > most) {
       boolean few = arguments.size() < least;
       throw new Mistake((few ? "at least " + least : "at most " + most) + " arguments of " + name);
@@ -69,12 +70,12 @@ final class TemplateFunctions {
     return arguments;
   }
 
-  static boolean isTrue(Object value) {
+  public static boolean isTrue(Object value) {
     return !List.of(false, 0L, "", Map.of()).contains(value);
   }
 
   /** As it stands in the outcome. */
-  static String text(Object value) {
+  public static String text(Object value) {
     if (value instanceof Group) {
       throw Mistake.unknown();
     }
@@ -85,7 +86,7 @@ final class TemplateFunctions {
         : value.toString();
   }
 
-  static String string(Object value) {
+  public static String string(Object value) {
     if (value instanceof String text) {
       return text;
     }
