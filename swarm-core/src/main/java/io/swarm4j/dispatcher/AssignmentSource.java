@@ -17,7 +17,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 import io.swarm4j.model.VersionedPayload;
 import io.swarm4j.model.internal.JobVariables;
-import io.swarm4j.model.internal.WorkerLabels;
 import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.View;
 import java.time.Duration;
@@ -68,19 +67,7 @@ final class AssignmentSource {
     Service service = view.service(task.serviceId());
     JobStatus job = service == null ? null : service.job();
     JobRun run = job == null ? null : job.run(task.iteration());
-    Map<String, String> parameters = new TreeMap<>(spec.effectiveJob().parameters());
-    if (run != null) {
-      boolean literal =
-          run.parameters().containsKey(JobVariables.CALL) || WorkerLabels.isWorker(spec);
-      run.parameters()
-          .forEach((name, value) -> parameters.put(name, literal ? noTemplate(value) : value));
-      if (WorkerLabels.isWorker(spec)) {
-        parameters.put(JobVariables.RUN, Integer.toString(run.iteration()));
-      }
-      if (WorkerLabels.isWorker(spec) && run.due() != null) {
-        parameters.put(JobVariables.DUE, run.due().toString());
-      }
-    }
+    Map<String, String> parameters = JobVariables.of(spec, run);
     if (parameters.isEmpty()) {
       return spec;
     }
@@ -88,11 +75,6 @@ final class AssignmentSource {
     Map<String, String> env = new TreeMap<>(container.env());
     env.putAll(parameters);
     return spec.withTask(spec.task().withContainer(container.withEnv(env)));
-  }
-
-  /** The arguments of a call are data: they must not read the job's secrets. */
-  private static String noTemplate(String value) {
-    return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;
   }
 
   /**

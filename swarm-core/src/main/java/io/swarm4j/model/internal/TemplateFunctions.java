@@ -14,6 +14,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The functions of a {@link Template} that depend on their arguments alone, as Go has them. */
 public final class TemplateFunctions {
@@ -26,6 +27,7 @@ public final class TemplateFunctions {
               .split(" "));
 
   private static final Pattern VERB = Pattern.compile("%([-0]*)(\\d{0,4})(?:\\.(\\d{1,4}))?(.?)");
+  private static final String WIDEST_VERB = "%9999q";
 
   private TemplateFunctions() {}
 
@@ -152,6 +154,27 @@ public final class TemplateFunctions {
       throw new Mistake("a verb of printf for each argument");
     }
     return out;
+  }
+
+  /**
+   * The most bytes that printf makes.
+   *
+   * @param format null if it is not known
+   * @param sizes the most bytes of the format, and of each argument
+   */
+  public static long longestPrintf(@Nullable String format, List<Long> sizes) {
+    String verbs = format == null ? WIDEST_VERB.repeat(sizes.size()) : format;
+    Iterator<Long> arguments = sizes.iterator();
+    long size = arguments.next();
+    for (Matcher verb = VERB.matcher(verbs); arguments.hasNext() && verb.find(); ) {
+      if (!verb.group(4).equals("%")) {
+        long value = arguments.next();
+        size +=
+            Integer.parseInt("0" + verb.group(2))
+                + (verb.group(4).equals("q") ? 2 * value + 2 : value);
+      }
+    }
+    return size;
   }
 
   private static String format(MatchResult verb, Iterator<Object> arguments) {

@@ -3,15 +3,19 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Network;
 import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
 import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
@@ -23,12 +27,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses a request that makes managers store more than its scope's budget, or than their heap
- * takes. The copies of secrets and configs that nodes keep for tasks count, too. Thread-safe.
+ * takes. The copies of secrets and configs that nodes keep for tasks count, too, as does the most
+ * that templates can add. Thread-safe.
  */
 final class StoredBytes {
   /** The budget under the restricted profile of a scope whose quota has none. */
@@ -44,7 +51,11 @@ final class StoredBytes {
 
   private record Size(WeakReference<StoreObject> object, long bytes) {}
 
-  private record Expansion(WeakReference<ServiceSpec> spec, List<Id> payloads, long bytes) {}
+  private record Expansion(
+      WeakReference<ServiceSpec> spec,
+      List<Id> payloads,
+      List<WeakReference<JobRun>> runs,
+      long bytes) {}
 
   private final boolean restricted;
   private final HeapGuard heap;
@@ -53,7 +64,7 @@ final class StoredBytes {
   /** The sizes of large objects, which are not encoded again for each request. */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
 
-  /** What templates add to the files of a task, which is costly to find out. */
+  /** What templates add to a task, which is costly to find out. */
   private final Map<Id, Expansion> expansions = new ConcurrentHashMap<>();
 
   StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity) {
@@ -166,9 +177,10 @@ final class StoredBytes {
                 + scope.name()
                 + "; specs with their history, runs, secrets, configs and records would take "
                 + Amounts.bytes(stored)
-                + ", and the copies of secrets and configs for tasks "
+                + ", and the copies of secrets and configs for tasks, with the longest text that their"
+                + " templates can yield, "
                 + Amounts.bytes(copies)
-                + "; remove some, or ask for a larger quota")
+                + "; remove or shorten some, or ask for a larger quota")
         .orThrow();
   }
 
@@ -195,35 +207,63 @@ final class StoredBytes {
       return 0;
     }
     long each = 0;
-    List<VersionedPayload> payloads = new ArrayList<>();
+    List<Map.Entry<PayloadReference, VersionedPayload>> files = new ArrayList<>();
     for (PayloadReference reference : service.spec().task().container().payloads()) {
       VersionedPayload payload = VersionedNames.payload(whole.in(service.scope()), reference);
       if (payload != null) {
         each += Math.max(PAGE, payload.data().size());
-        payloads.add(payload);
+        files.add(Map.entry(reference, payload));
       }
     }
-    each += ofTemplates(whole, service, payloads);
+    each += ofTemplates(service, files);
     return each == 0
         ? 0
         : QuotaAmounts.product(Math.max(1, QuotaUsage.tasks(whole, service)), each);
   }
 
-  private long ofTemplates(State whole, Service service, List<VersionedPayload> payloads) {
-    List<VersionedPayload> templates =
-        payloads.stream().filter(VersionedPayload::templated).toList();
-    if (templates.isEmpty()) {
-      return 0;
-    }
-    List<Id> ids = payloads.stream().map(payload -> ((StoreObject) payload).id()).toList();
+  private long ofTemplates(
+      Service service, List<Map.Entry<PayloadReference, VersionedPayload>> files) {
+    ServiceSpec spec = service.spec();
+    List<JobRun> runs = runsWithTasks(service);
+    List<Map<String, String>> variables = new ArrayList<>();
+    variables.add(JobVariables.of(spec, null));
+    runs.forEach(run -> variables.add(JobVariables.of(spec, run)));
+    List<Id> ids = files.stream().map(file -> ((StoreObject) file.getValue()).id()).toList();
     Expansion known = expansions.get(service.id());
-    if (known != null && known.spec().refersTo(service.spec()) && known.payloads().equals(ids)) {
+    if (known != null
+        && known.spec().refersTo(spec)
+        && known.payloads().equals(ids)
+        && areSame(known.runs(), runs)) {
       return known.bytes();
     }
-    long bytes =
-        new TemplateCheck(whole.in(service.scope())).growthOfFiles(service.spec(), templates);
-    expansions.values().removeIf(each -> each.spec().refersTo(null));
-    expansions.put(service.id(), new Expansion(new WeakReference<>(service.spec()), ids, bytes));
-    return bytes;
+    OptionalLong bytes = TemplateSizes.growth(spec, variables, files);
+    if (bytes.isPresent()) {
+      expansions.values().removeIf(each -> each.spec().refersTo(null));
+      expansions.put(
+          service.id(),
+          new Expansion(
+              new WeakReference<>(spec),
+              ids,
+              runs.stream().map(WeakReference::new).toList(),
+              bytes.getAsLong()));
+    }
+    return bytes.orElse(0);
+  }
+
+  /** Not by number: a refused run leaves its number to the next. */
+  private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
+    return known.size() == runs.size()
+        && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));
+  }
+
+  /** The latest run of a global job also reaches nodes that join after its end. */
+  private static List<JobRun> runsWithTasks(Service service) {
+    JobStatus job = service.job();
+    boolean global = service.spec().mode() instanceof ServiceMode.GlobalJob;
+    return job == null
+        ? List.of()
+        : job.runs().stream()
+            .filter(run -> run.isActive() || (global && run.iteration() == job.iteration()))
+            .toList();
   }
 }

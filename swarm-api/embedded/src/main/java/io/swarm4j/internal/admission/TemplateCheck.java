@@ -52,7 +52,7 @@ public final class TemplateCheck {
   List<Fault> faults(ServiceSpec spec, @Nullable ServiceSpec present) {
     ContainerSpec container = spec.task().container();
     boolean unchanged = present != null && templatesOf(present).equals(templatesOf(spec));
-    OfService check = new OfService(spec, !unchanged && trialWork < TRIAL_WORK, false);
+    OfService check = new OfService(spec, !unchanged && trialWork < TRIAL_WORK);
     container.env().forEach((name, value) -> check.text("task.container.env." + name, value));
     check.text("task.container.hostname", container.hostname());
     for (Mount mount : container.mounts()) {
@@ -74,24 +74,6 @@ public final class TemplateCheck {
     }
     trialWork += check.budget.spent();
     return check.faults;
-  }
-
-  /** The characters by which templates make the files of a task longer, as far as a trial tells. */
-  long growthOfFiles(ServiceSpec spec, List<VersionedPayload> templates) {
-    OfService values = new OfService(spec, true, true);
-    Budget budget = new Budget(Budget.WORK, Budget.OUTPUT);
-    long growth = 0;
-    for (VersionedPayload payload : templates) {
-      try {
-        int length = read(payload).expand("", values, budget).length();
-        growth += Math.max(0, length - payload.data().size());
-      } catch (InvalidSpecException refused) {
-        if (budget.isExhausted()) {
-          return Budget.OUTPUT;
-        }
-      }
-    }
-    return growth;
   }
 
   /** What the cost of a service's templates depends on. */
@@ -119,15 +101,13 @@ public final class TemplateCheck {
   private final class OfService implements Template.Values {
     private final ServiceSpec spec;
     private final boolean tries;
-    private final boolean secretsHaveLength;
     private final Map<Call, PayloadReference> granted = new HashMap<>();
     private final Budget budget = new Budget(Budget.WORK, Budget.OUTPUT);
     private final List<Fault> faults = new ArrayList<>();
 
-    OfService(ServiceSpec spec, boolean tries, boolean secretsHaveLength) {
+    OfService(ServiceSpec spec, boolean tries) {
       this.spec = spec;
       this.tries = tries;
-      this.secretsHaveLength = secretsHaveLength;
       for (PayloadReference each : spec.task().container().payloads()) {
         granted.put(new Call(each.isSecret() ? "secret" : "config", each.file().name()), each);
       }
@@ -204,9 +184,7 @@ public final class TemplateCheck {
             ? spec.task().container().env().get(call.argument())
             : null;
       }
-      return payload.which().secret()
-          ? "1".repeat(secretsHaveLength ? payload.data().size() : 1)
-          : TemplateCheck.text(payload);
+      return payload.which().secret() ? "1" : TemplateCheck.text(payload);
     }
   }
 }

@@ -1,0 +1,326 @@
+package io.swarm4j.internal.admission;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.Mount;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.Template;
+import io.swarm4j.model.Template.Call;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.TemplateFunctions;
+import io.swarm4j.model.internal.TemplateReader;
+import io.swarm4j.model.internal.TemplateTree.Action;
+import io.swarm4j.model.internal.TemplateTree.Application;
+import io.swarm4j.model.internal.TemplateTree.Block;
+import io.swarm4j.model.internal.TemplateTree.Group;
+import io.swarm4j.model.internal.TemplateTree.Literal;
+import io.swarm4j.model.internal.TemplateTree.Part;
+import io.swarm4j.model.internal.TemplateTree.Reference;
+import io.swarm4j.model.internal.TemplateTree.Term;
+import io.swarm4j.model.internal.TemplateTree.Text;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * An upper bound for what templates add to any task of a service. It runs them on sizes in place of
+ * values, in bytes of UTF-8, and takes the longer branch of each condition.
+ */
+final class TemplateSizes {
+  /** What nodes let placeholders produce: 20 Mi characters of up to three bytes. */
+  private static final long MOST = 60L << 20;
+
+  /** A template that is costlier to analyse counts as {@link #MOST}. */
+  private static final long MAX_WORK = 2L * Template.Budget.WORK;
+
+  private static final int WORK_OF_STEP = 20;
+
+  /** A number or a point in time. */
+  private static final int SCALAR = 40;
+
+  private static final int FACT_OF_NODE = 255;
+
+  /** Each byte of the two characters that a slice cuts can become a replacement character. */
+  private static final int CUT_CHARACTERS = 12;
+
+  /** By each path that leads to them from some value: {@code Task.ID} and {@code ID}. */
+  private final Map<String, Long> fields = new HashMap<>();
+
+  private final Map<String, Long> labels = new TreeMap<>();
+  private final Map<Call, Long> lookUps = new HashMap<>();
+
+  /** By function, for a look-up whose name is computed. */
+  private final Map<String, Long> largest = new HashMap<>();
+
+  private final Deque<Map<String, Long>> scopes = new ArrayDeque<>();
+  private long work;
+
+  private TemplateSizes(ServiceSpec spec) {
+    long name = bytes(spec.name());
+    for (String field : Template.FIELDS) {
+      addField(
+          field,
+          switch (field) {
+            case "Service.Name" -> name;
+            case "Task.Name" -> name + 2L * (1 + Id.TEXT_LENGTH);
+            case "Service.ID", "Node.ID", "Task.ID", "Task.Slot" -> Id.TEXT_LENGTH;
+            default -> FACT_OF_NODE;
+          });
+    }
+    addField(Group.LABELS, bytes(TemplateFunctions.text(spec.labels())));
+    spec.labels().forEach((key, value) -> labels.put(key, bytes(value)));
+    labels.forEach(
+        (key, size) -> {
+          addLookUp("index", key, size);
+          for (String prefix : List.of("", "Labels.", Group.LABELS + ".")) {
+            fields.merge(prefix + key, size, Math::max);
+          }
+        });
+    addLookUp("env", JobVariables.RUN, SCALAR);
+    addLookUp("env", JobVariables.DUE, SCALAR);
+  }
+
+  /**
+   * The most bytes by which a task's variables, host name, mounts and files exceed their templates.
+   *
+   * @param runs the further variables of each run that can have tasks
+   * @return empty if it has no templates
+   */
+  static OptionalLong growth(
+      ServiceSpec spec,
+      List<Map<String, String>> runs,
+      List<Map.Entry<PayloadReference, VersionedPayload>> files) {
+    ContainerSpec container = spec.task().container();
+    List<Map.Entry<String, String>> variables = new ArrayList<>(container.env().entrySet());
+    runs.forEach(run -> variables.addAll(run.entrySet()));
+    List<String> texts = new ArrayList<>();
+    texts.add(Objects.requireNonNullElse(container.hostname(), ""));
+    for (Mount mount : container.mounts()) {
+      texts.add(Objects.requireNonNullElse(mount.source(), ""));
+      texts.add(mount.target());
+      texts.addAll(mount.labels().values());
+      texts.addAll(mount.driverOptions().values());
+    }
+    if (texts.stream().noneMatch(TemplateSizes::isTemplate)
+        && variables.stream().noneMatch(each -> isTemplate(each.getValue()))
+        && files.stream().noneMatch(each -> each.getValue().templated())) {
+      return OptionalLong.empty();
+    }
+    TemplateSizes sizes = new TemplateSizes(spec);
+    sizes.addFiles(files);
+    long growth = sizes.addVariables(variables);
+    for (String text : texts) {
+      growth += Math.max(0, sizes.filledIn(text) - bytes(text));
+    }
+    return OptionalLong.of(growth + sizes.growthOf(files));
+  }
+
+  private void addField(String path, long size) {
+    fields.merge(path, size, Math::max);
+    if (path.contains(".")) {
+      addField(path.substring(path.indexOf('.') + 1), size);
+    }
+  }
+
+  private void addLookUp(String function, String name, long size) {
+    lookUps.merge(new Call(function, name), size, Math::max);
+    largest.merge(function, size, Math::max);
+  }
+
+  private void addFiles(List<Map.Entry<PayloadReference, VersionedPayload>> files) {
+    IdentityHashMap<VersionedPayload, Long> known = new IdentityHashMap<>();
+    for (var file : files) {
+      addLookUp(
+          file.getKey().isSecret() ? "secret" : "config",
+          file.getKey().file().name(),
+          known.computeIfAbsent(file.getValue(), payload -> bytes(text(payload))));
+    }
+  }
+
+  /** Returns their growth. They read each other as written; other templates read them filled in. */
+  private long addVariables(List<Map.Entry<String, String>> variables) {
+    variables.forEach(each -> addLookUp("env", each.getKey(), bytes(each.getValue())));
+    Map<String, Long> filled = new HashMap<>();
+    Map<String, Long> growth = new HashMap<>();
+    for (var variable : variables.stream().distinct().toList()) {
+      long size = filledIn(variable.getValue());
+      filled.merge(variable.getKey(), size, Math::max);
+      growth.merge(variable.getKey(), size - bytes(variable.getValue()), Math::max);
+    }
+    filled.forEach((name, size) -> addLookUp("env", name, size));
+    return growth.values().stream().mapToLong(each -> Math.max(0, each)).sum();
+  }
+
+  private long growthOf(List<Map.Entry<PayloadReference, VersionedPayload>> files) {
+    IdentityHashMap<VersionedPayload, Long> known = new IdentityHashMap<>();
+    long growth = 0;
+    for (var file : files) {
+      if (file.getValue().templated()) {
+        long size = known.computeIfAbsent(file.getValue(), payload -> filledIn(text(payload)));
+        growth += Math.max(0, size - file.getValue().data().size());
+      }
+    }
+    return growth;
+  }
+
+  private long filledIn(String text) {
+    if (!isTemplate(text)) {
+      return bytes(text);
+    }
+    scopes.clear();
+    scopes.push(new HashMap<>());
+    long size = spend(text.length()) ? output(TemplateReader.read(text, (at, why) -> {})) : MOST;
+    return size >= MOST || work > MAX_WORK ? MOST + bytes(text) : size;
+  }
+
+  /** Whether the analysis may continue. */
+  private boolean spend(long characters) {
+    work += WORK_OF_STEP + characters;
+    return work <= MAX_WORK;
+  }
+
+  private long output(List<Part> parts) {
+    long size = 0;
+    for (int i = 0; i < parts.size() && work <= MAX_WORK; i++) {
+      if (parts.get(i) instanceof Text text) {
+        work += 1L + text.text().length();
+        size += bytes(text.text());
+      } else if (parts.get(i) instanceof Block block) {
+        size += output(block);
+      } else if (parts.get(i) instanceof Action action) {
+        long value = value(action.value());
+        if (action.variables().isEmpty()) {
+          size += value;
+        } else {
+          set(action, 0, value);
+        }
+      }
+    }
+    return Math.min(MOST, size);
+  }
+
+  private long output(Block block) {
+    long value = value(block.head().value());
+    long body = 0;
+    if (block.keyword().equals("range")) {
+      for (var label : labels.entrySet()) {
+        if (!spend(label.getKey().length())) {
+          break;
+        }
+        body += turn(block, true, bytes(label.getKey()), label.getValue());
+      }
+    } else {
+      body = turn(block, true, value, value);
+    }
+    return Math.max(body, turn(block, false, value, value));
+  }
+
+  private long turn(Block block, boolean body, long key, long value) {
+    scopes.push(new HashMap<>());
+    if (body && !block.keyword().equals("if")) {
+      scopes.element().put(Reference.DOT, value);
+    }
+    int variables = block.head().variables().size();
+    for (int i = 0; i < variables; i++) {
+      set(block.head(), i, i == variables - 1 ? value : key);
+    }
+    long size = output(body ? block.body() : block.otherwise());
+    scopes.pop();
+    return size;
+  }
+
+  /** An assignment never lowers a size, because its branch may not be taken. */
+  private void set(Action action, int index, long size) {
+    String name = action.variables().get(index);
+    if (action.declares()) {
+      scopes.element().put(name, size);
+    } else {
+      scopeOf(name).merge(name, size, Math::max);
+    }
+  }
+
+  private Map<String, Long> scopeOf(String variable) {
+    work += (long) scopes.size() + variable.length();
+    return scopes.stream()
+        .filter(scope -> scope.containsKey(variable))
+        .findFirst()
+        .orElse(scopes.element());
+  }
+
+  private long value(Term term) {
+    if (term instanceof Literal literal) {
+      String text = literal.value().toString();
+      return spend(text.length()) ? bytes(text) : MOST;
+    } else if (term instanceof Reference reference) {
+      spend(reference.path().length());
+      return reference.path().isEmpty()
+          ? scopeOf(reference.variable()).getOrDefault(reference.variable(), 0L)
+          : fields.getOrDefault(withoutEmptyKey(reference.path()), 0L);
+    }
+    return spend(0) ? Math.min(MOST, result((Application) term)) : MOST;
+  }
+
+  /** {@code .Service.Labels.} stands for all labels, which are longer than any of them. */
+  private static String withoutEmptyKey(String path) {
+    return path.endsWith("Labels.") ? Group.LABELS : path;
+  }
+
+  private long result(Application call) {
+    List<Term> terms = call.arguments();
+    if (terms.isEmpty()) {
+      return 1; // println
+    }
+    List<Long> sizes = terms.stream().map(this::value).toList();
+    long printed = sizes.stream().mapToLong(size -> size + 1).sum();
+    Object last = terms.get(terms.size() - 1) instanceof Literal literal ? literal.value() : null;
+    return switch (call.function()) {
+      case "secret", "config", "env", "index" ->
+          last instanceof String name
+              ? lookUps.getOrDefault(new Call(call.function(), name), 0L)
+              : largest.getOrDefault(call.function(), 0L);
+      case "not", "eq", "ne", "lt", "le", "gt", "ge", "len" -> SCALAR;
+      case "and", "or" -> sizes.stream().reduce(0L, Math::max);
+      case "slice" ->
+          CUT_CHARACTERS
+              + Math.min(
+                  sizes.get(0),
+                  terms.size() == 3 && last instanceof Long end ? Math.abs(end) : MOST);
+      case "join" -> printed + sizes.get(0) * Math.max(0, terms.size() - 3);
+      case "print", "println" -> printed;
+      case "urlquery" -> 3 * printed;
+      case "printf" ->
+          TemplateFunctions.longestPrintf(
+              terms.get(0) instanceof Literal format ? format.value().toString() : null, sizes);
+      default -> MOST;
+    };
+  }
+
+  private static boolean isTemplate(String text) {
+    return text.contains("{{");
+  }
+
+  private static String text(VersionedPayload payload) {
+    return new String(payload.data().bytes(), UTF_8);
+  }
+
+  /** Half a surrogate pair counts for two, because a template can join it with another. */
+  private static long bytes(String text) {
+    long bytes = 0;
+    for (int i = 0; i < text.length(); i++) {
+      char each = text.charAt(i);
+      bytes += each < 0x80 ? 1 : each < 0x800 || Character.isSurrogate(each) ? 2 : 3;
+    }
+    return bytes;
+  }
+}
