@@ -3,6 +3,7 @@ package io.swarm4j.engine.internal.callers;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.ApiException;
+import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.store.internal.HeapShare;
 import io.swarm4j.time.Loop;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * in the manager's memory. Thread-safe.
  */
 final class Bandwidth {
-  /** For all scopes together; one scope may have half of it. */
+  /** From here on, scopes that are behind wait; one scope alone from half of it. */
   private static final long MAX_UNSENT = HeapShare.of(16, 4 << 20, 1 << 30);
 
   /** Answers up to this size are sent at once. */
@@ -108,13 +109,14 @@ final class Bandwidth {
   }
 
   /** Is ready when the client is, the scope is within its rate, and there is room. */
-  private final class PacedSink implements Sink {
+  private final class PacedSink extends ForwardingSink {
     private final Sink client;
     private final AtomicLong writes = new AtomicLong();
     private final AtomicBoolean watched = new AtomicBoolean();
     private volatile boolean ended;
 
     PacedSink(Sink client) {
+      super(client);
       this.client = client;
       client.whenEnded(() -> ended = true);
     }
@@ -169,41 +171,6 @@ final class Bandwidth {
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
       }
-    }
-
-    @Override
-    public long pending() {
-      return client.pending();
-    }
-
-    @Override
-    public void pauseReading() {
-      client.pauseReading();
-    }
-
-    @Override
-    public void resumeReading() {
-      client.resumeReading();
-    }
-
-    @Override
-    public void end() {
-      client.end();
-    }
-
-    @Override
-    public void endAfter(Duration time) {
-      client.endAfter(time);
-    }
-
-    @Override
-    public void abort() {
-      client.abort();
-    }
-
-    @Override
-    public void whenEnded(Runnable action) {
-      client.whenEnded(action);
     }
   }
 }

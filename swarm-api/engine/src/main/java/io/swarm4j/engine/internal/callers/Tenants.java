@@ -41,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private static final int MAX_OPEN = (int) HeapShare.of(2 << 20, 64, 256);
 
+  /** More than the channels of one scope buffer with {@link #MAX_OPEN} streams. */
+  private static final long MAX_BACKLOG = HeapShare.of(6, 8 << 20, Long.MAX_VALUE);
+
   /** Requests that are parsed or answered at a time, each with copies of what it is about. */
   private static final int MAX_AT_WORK = (int) HeapShare.of(48 << 20, 2, 512);
 
@@ -56,6 +59,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private final Swarm operator;
   private final Host whole;
   private final Loop loop;
+  private final Backlog backlog;
   private final Semaphore turnsOfAll = new Semaphore(MAX_AT_WORK, true);
   private final AtomicLong unsent = new AtomicLong();
   private final Map<String, Tenant> byScope = new ConcurrentHashMap<>();
@@ -63,6 +67,11 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   private boolean closed;
 
   Tenants(Swarm operator, Loop loop) {
+    this(operator, loop, MAX_BACKLOG);
+  }
+
+  Tenants(Swarm operator, Loop loop, long maxBacklog) {
+    this.backlog = new Backlog(loop, maxBacklog);
     this.loop = loop;
     this.operator = operator;
     this.whole = Access.host(operator);
@@ -143,6 +152,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
   /** The endpoint of one scope, and how much its callers have open. */
   final class Tenant {
     private final @Nullable ScopeId id;
+    private final String scope;
     private final Endpoint endpoint;
     private final ChangeFeed.Listener events;
     private final AtomicInteger open = new AtomicInteger();
@@ -154,6 +164,7 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
     private Tenant(Swarm confined, @Nullable ScopeId id) {
       EventHub hub = new EventHub(null);
       this.id = id;
+      this.scope = confined.scope();
       this.rate = new RateLimiter(confined.time().nanoTime());
       this.endpoint = new Endpoint(new ScopeSeat(confined), hub);
       this.events = Confinement.of(hub, change -> !(change.latest() instanceof Node), id);
@@ -196,7 +207,12 @@ final class Tenants implements ChangeFeed.Listener, AutoCloseable {
       long took = loop.nanoTime() - begun;
       return answer
           .whenComplete((response, failure) -> count(request, response, took))
-          .thenApply(response -> isRead(request) ? bandwidth.limit(response) : response);
+          .thenApply(response -> limit(request, response));
+    }
+
+    private Response limit(Request request, Response response) {
+      long kept = response instanceof Response.Whole answer ? answer.body().length : 0;
+      return backlog.count(scope, isRead(request) ? bandwidth.limit(response) : response, kept);
     }
 
     private void count(Request request, @Nullable Response response, long took) {

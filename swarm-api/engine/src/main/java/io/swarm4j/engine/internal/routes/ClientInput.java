@@ -1,13 +1,13 @@
 package io.swarm4j.engine.internal.routes;
 
-import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.WaitingInput;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /** The standard input of a hijacked connection as a stream, with backpressure. */
-final class ClientInput extends InputStream implements Response.Incoming {
+final class ClientInput extends InputStream implements WaitingInput {
   private static final int MUCH = 1 << 20;
 
   private final Sink connection;

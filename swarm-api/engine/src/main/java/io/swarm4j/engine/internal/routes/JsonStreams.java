@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.swarm4j.engine.http.Response;
 import io.swarm4j.engine.http.Sink;
 import io.swarm4j.engine.internal.Call;
+import io.swarm4j.engine.internal.ForwardingSink;
 import io.swarm4j.engine.internal.Routes;
 import io.swarm4j.engine.json.Json;
 import java.io.ByteArrayOutputStream;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -82,58 +82,17 @@ final class JsonStreams {
   }
 
   /** Puts the record separator of RFC 7464 before each line. */
-  private record Separated(Sink sink) implements Sink {
+  private static final class Separated extends ForwardingSink {
+    Separated(Sink sink) {
+      super(sink);
+    }
+
     @Override
     public boolean write(byte[] line) {
       byte[] separated = new byte[line.length + 1];
       separated[0] = 0x1e;
       System.arraycopy(line, 0, separated, 1, line.length);
-      return sink.write(separated);
-    }
-
-    @Override
-    public long pending() {
-      return sink.pending();
-    }
-
-    @Override
-    public void whenReady(Runnable action) {
-      sink.whenReady(action);
-    }
-
-    @Override
-    public void awaitReady() {
-      sink.awaitReady();
-    }
-
-    @Override
-    public void pauseReading() {
-      sink.pauseReading();
-    }
-
-    @Override
-    public void resumeReading() {
-      sink.resumeReading();
-    }
-
-    @Override
-    public void end() {
-      sink.end();
-    }
-
-    @Override
-    public void endAfter(Duration time) {
-      sink.endAfter(time);
-    }
-
-    @Override
-    public void abort() {
-      sink.abort();
-    }
-
-    @Override
-    public void whenEnded(Runnable action) {
-      sink.whenEnded(action);
+      return super.write(separated);
     }
   }
 }

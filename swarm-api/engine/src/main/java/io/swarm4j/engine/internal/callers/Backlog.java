@@ -1,0 +1,217 @@
+package io.swarm4j.engine.internal.callers;
+
+import io.swarm4j.engine.http.Response;
+import io.swarm4j.engine.http.Sink;
+import io.swarm4j.engine.internal.ForwardingSink;
+import io.swarm4j.engine.internal.WaitingInput;
+import io.swarm4j.time.Loop;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Bounds the bytes that wait in the connections of all scopes together. It refuses nothing, which
+ * would lock quiet scopes out: it cuts off connections of the scope that holds the most. Bytes that
+ * were only just written weigh less. Thread-safe.
+ */
+final class Backlog {
+  private static final Logger LOG = LoggerFactory.getLogger(Backlog.class);
+
+  /** Answers up to this size always find room, as such requests do. */
+  private static final int SMALL = 16 << 10;
+
+  /** What a channel keeps for a write beside its bytes. */
+  private static final int WRITE_OVERHEAD = 256;
+
+  private static final long WARNING_INTERVAL = Duration.ofMinutes(1).toNanos();
+
+  /** Longer waits weigh no more, or one paused client would outweigh a flood of new ones. */
+  private static final long STALLED = Duration.ofSeconds(1).toNanos();
+
+  private record Write(int bytes, long at) {}
+
+  private final Loop loop;
+  private final long limit;
+  private final Set<Connection> behind = new LinkedHashSet<>();
+
+  /** Includes what clients have taken since their connections were last measured. */
+  private long total;
+
+  /** How many were behind when all were last measured, which also drops those that are gone. */
+  private int measured;
+
+  private long warned;
+
+  Backlog(Loop loop, long limit) {
+    this.loop = loop;
+    this.limit = limit;
+    this.warned = loop.nanoTime() - WARNING_INTERVAL;
+  }
+
+  /**
+   * The same response within the bound.
+   *
+   * @param kept bytes that the source of a stream keeps until it ends
+   */
+  Response count(String scope, Response response, long kept) {
+    if (response instanceof Response.Streamed streamed) {
+      return new Response.Streamed(
+          streamed.status(),
+          streamed.headers(),
+          sink -> streamed.source().start(new Connection(scope, sink).keeping(() -> kept)));
+    } else if (response instanceof Response.TakenOver taken) {
+      return new Response.TakenOver(
+          taken.headers(), sink -> new Connection(scope, sink).handTo(taken.takeover()));
+    } else if (response instanceof Response.Whole whole && whole.body().length > SMALL) {
+      Response.Source body =
+          sink -> {
+            sink.write(whole.body());
+            sink.end();
+          };
+      return count(scope, new Response.Streamed(whole.status(), whole.headers(), body), 0);
+    }
+    return response;
+  }
+
+  /** Returns the connections to abort, which must happen outside the lock. */
+  private synchronized List<Connection> makeRoom(Connection grown, int written) {
+    long now = loop.nanoTime();
+    grown.active = now;
+    if (written > 0) {
+      grown.writes.add(new Write(written, now));
+      grown.written += written;
+    }
+    grown.measure();
+    if (total <= limit && behind.size() <= 2 * measured) {
+      return List.of();
+    }
+    List.copyOf(behind).forEach(Connection::measure);
+    measured = behind.size();
+    List<Connection> cut = new ArrayList<>();
+    while (total > limit && behind.size() > 1) { // no answer is too large by itself
+      Connection worst = worst(now);
+      warn(worst, now);
+      worst.cutOff = true;
+      worst.measure();
+      cut.add(worst);
+    }
+    return cut;
+  }
+
+  private Connection worst(long now) {
+    Map<String, Double> byScope = new HashMap<>();
+    behind.forEach(each -> byScope.merge(each.scope, each.weight(now), Double::sum));
+    return Collections.max(
+        behind,
+        Comparator.<Connection>comparingDouble(each -> byScope.getOrDefault(each.scope, 0.0))
+            .thenComparingDouble(each -> each.weight(now)));
+  }
+
+  private void warn(Connection worst, long now) {
+    if (now - warned >= WARNING_INTERVAL) {
+      warned = now;
+      LOG.warn(
+          "a connection of scope {} is cut off: {} bytes wait in it, and at most {} may for all"
+              + " scopes; close the clients that do not read, or give this manager more heap",
+          worst.scope,
+          worst.bytes,
+          limit);
+    }
+  }
+
+  /** Counts until its client has taken everything, also after its end. Guarded by the backlog. */
+  private final class Connection extends ForwardingSink {
+    private final String scope;
+    private final Queue<Write> writes = new ArrayDeque<>();
+    private volatile LongSupplier kept = () -> 0;
+    private volatile boolean cutOff;
+    private long written;
+    private long bytes;
+    private long active;
+
+    Connection(String scope, Sink client) {
+      super(client);
+      this.scope = scope;
+    }
+
+    Connection keeping(LongSupplier untilEnd) {
+      kept = untilEnd;
+      whenEnded(
+          () -> {
+            kept = () -> 0;
+            changed(0);
+          });
+      return this;
+    }
+
+    Response.Incoming handTo(Response.Takeover takeover) {
+      Response.Incoming input = takeover.start(this);
+      keeping(() -> input instanceof WaitingInput waiting ? waiting.available() : 0);
+      return new Response.Incoming() {
+        @Override
+        public void received(byte[] more) {
+          input.received(more);
+          changed(0);
+        }
+
+        @Override
+        public void ended() {
+          input.ended();
+        }
+      };
+    }
+
+    @Override
+    public boolean write(byte[] more) {
+      if (cutOff) {
+        return false;
+      }
+      boolean keepsUp = super.write(more);
+      changed(more.length);
+      return keepsUp;
+    }
+
+    /** An answer that lacks writes must not look complete. */
+    @Override
+    public void end() {
+      if (!cutOff) {
+        super.end();
+      }
+    }
+
+    private void changed(int more) {
+      makeRoom(this, more).forEach(Sink::abort);
+    }
+
+    private void measure() {
+      long pending = pending();
+      while (!writes.isEmpty() && written - writes.element().bytes() >= pending) {
+        written -= writes.remove().bytes();
+      }
+      total -= bytes;
+      bytes = cutOff ? 0 : pending + (long) WRITE_OVERHEAD * writes.size() + kept.getAsLong();
+      total += bytes;
+      if (bytes > 0) {
+        behind.add(this);
+      } else {
+        behind.remove(this);
+      }
+    }
+
+    private double weight(long now) {
+      long waited = now - (writes.isEmpty() ? active : writes.element().at());
+      return bytes * (1.0 + Math.min(waited, STALLED));
+    }
+  }
+}
