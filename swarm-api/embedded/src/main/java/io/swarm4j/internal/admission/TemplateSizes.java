@@ -39,9 +39,9 @@ import java.util.TreeMap;
  */
 final class TemplateSizes {
   /** What nodes let placeholders produce: 20 Mi characters of up to three bytes. */
-  private static final long MOST = 60L << 20;
+  private static final long MAX_OUTPUT = 60L << 20;
 
-  /** A template that is costlier to analyse counts as {@link #MOST}. */
+  /** A template that is costlier to analyse counts as {@link #MAX_OUTPUT}. */
   private static final long MAX_WORK = 2L * Template.Budget.WORK;
 
   private static final int WORK_OF_STEP = 20;
@@ -180,8 +180,9 @@ final class TemplateSizes {
     }
     scopes.clear();
     scopes.push(new HashMap<>());
-    long size = spend(text.length()) ? output(TemplateReader.read(text, (at, why) -> {})) : MOST;
-    return size >= MOST || work > MAX_WORK ? MOST + bytes(text) : size;
+    long size =
+        spend(text.length()) ? output(TemplateReader.read(text, (at, why) -> {})) : MAX_OUTPUT;
+    return size >= MAX_OUTPUT || work > MAX_WORK ? MAX_OUTPUT + bytes(text) : size;
   }
 
   /** Whether the analysis may continue. */
@@ -207,7 +208,7 @@ final class TemplateSizes {
         }
       }
     }
-    return Math.min(MOST, size);
+    return Math.min(MAX_OUTPUT, size);
   }
 
   private long output(Block block) {
@@ -261,14 +262,14 @@ final class TemplateSizes {
   private long value(Term term) {
     if (term instanceof Literal literal) {
       String text = literal.value().toString();
-      return spend(text.length()) ? bytes(text) : MOST;
+      return spend(text.length()) ? bytes(text) : MAX_OUTPUT;
     } else if (term instanceof Reference reference) {
       spend(reference.path().length());
       return reference.path().isEmpty()
           ? scopeOf(reference.variable()).getOrDefault(reference.variable(), 0L)
           : fields.getOrDefault(withoutEmptyKey(reference.path()), 0L);
     }
-    return spend(0) ? Math.min(MOST, result((Application) term)) : MOST;
+    return spend(0) ? Math.min(MAX_OUTPUT, result((Application) term)) : MAX_OUTPUT;
   }
 
   /** {@code .Service.Labels.} stands for all labels, which are longer than any of them. */
@@ -295,14 +296,14 @@ final class TemplateSizes {
           CUT_CHARACTERS
               + Math.min(
                   sizes.get(0),
-                  terms.size() == 3 && last instanceof Long end ? Math.abs(end) : MOST);
+                  terms.size() == 3 && last instanceof Long end ? Math.abs(end) : MAX_OUTPUT);
       case "join" -> printed + sizes.get(0) * Math.max(0, terms.size() - 3);
       case "print", "println" -> printed;
       case "urlquery" -> 3 * printed;
       case "printf" ->
           TemplateFunctions.longestPrintf(
               terms.get(0) instanceof Literal format ? format.value().toString() : null, sizes);
-      default -> MOST;
+      default -> MAX_OUTPUT;
     };
   }
 
