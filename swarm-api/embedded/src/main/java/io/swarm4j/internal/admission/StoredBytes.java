@@ -3,23 +3,16 @@ package io.swarm4j.internal.admission;
 import io.swarm4j.model.Amounts;
 import io.swarm4j.model.Check;
 import io.swarm4j.model.Id;
-import io.swarm4j.model.JobRun;
-import io.swarm4j.model.JobStatus;
 import io.swarm4j.model.Network;
-import io.swarm4j.model.PayloadReference;
 import io.swarm4j.model.Scope;
 import io.swarm4j.model.ScopeQuota.Resource;
 import io.swarm4j.model.Service;
-import io.swarm4j.model.ServiceMode;
-import io.swarm4j.model.ServiceSpec;
 import io.swarm4j.model.StoreObject;
 import io.swarm4j.model.StoredRecord;
 import io.swarm4j.model.VersionedPayload;
-import io.swarm4j.model.internal.JobVariables;
 import io.swarm4j.model.internal.QuotaAmounts;
 import io.swarm4j.store.Change;
 import io.swarm4j.store.State;
-import io.swarm4j.store.VersionedNames;
 import io.swarm4j.store.internal.EntrySize;
 import io.swarm4j.store.internal.ScopePolicies;
 import java.lang.ref.WeakReference;
@@ -27,9 +20,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,28 +35,17 @@ final class StoredBytes {
   /** What a record takes beside its value. */
   private static final int RECORD_OVERHEAD = 256;
 
-  /** A file in memory takes whole pages. */
-  private static final int PAGE = 4096;
-
   private static final int MIN_CACHED = 8192;
 
   private record Size(WeakReference<StoreObject> object, long bytes) {}
 
-  private record Expansion(
-      WeakReference<ServiceSpec> spec,
-      List<Id> payloads,
-      List<WeakReference<JobRun>> runs,
-      long bytes) {}
-
   private final boolean restricted;
   private final HeapGuard heap;
   private final StateCapacity capacity;
+  private final TaskCopies taskCopies = new TaskCopies();
 
   /** The sizes of large objects, which are not encoded again for each request. */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
-
-  /** What templates add to a task, which is costly to find out. */
-  private final Map<Id, Expansion> expansions = new ConcurrentHashMap<>();
 
   StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity) {
     this.restricted = restricted;
@@ -180,7 +160,8 @@ final class StoredBytes {
                 + ", and the copies of secrets and configs for tasks, with the longest text that their"
                 + " templates can yield, "
                 + Amounts.bytes(copies)
-                + "; remove or shorten some, or ask for a larger quota")
+                + "; remove or shorten some, wait until earlier tasks have ended, or ask for a larger"
+                + " quota")
         .orThrow();
   }
 
@@ -203,67 +184,6 @@ final class StoredBytes {
   }
 
   private long copies(State whole, @Nullable StoreObject object) {
-    if (!(object instanceof Service service) || service.isRemoved()) {
-      return 0;
-    }
-    long each = 0;
-    List<Map.Entry<PayloadReference, VersionedPayload>> files = new ArrayList<>();
-    for (PayloadReference reference : service.spec().task().container().payloads()) {
-      VersionedPayload payload = VersionedNames.payload(whole.in(service.scope()), reference);
-      if (payload != null) {
-        each += Math.max(PAGE, payload.data().size());
-        files.add(Map.entry(reference, payload));
-      }
-    }
-    each += ofTemplates(service, files);
-    return each == 0
-        ? 0
-        : QuotaAmounts.product(Math.max(1, QuotaUsage.tasks(whole, service)), each);
-  }
-
-  private long ofTemplates(
-      Service service, List<Map.Entry<PayloadReference, VersionedPayload>> files) {
-    ServiceSpec spec = service.spec();
-    List<JobRun> runs = runsWithTasks(service);
-    List<Map<String, String>> variables = new ArrayList<>();
-    variables.add(JobVariables.of(spec, null));
-    runs.forEach(run -> variables.add(JobVariables.of(spec, run)));
-    List<Id> ids = files.stream().map(file -> ((StoreObject) file.getValue()).id()).toList();
-    Expansion known = expansions.get(service.id());
-    if (known != null
-        && known.spec().refersTo(spec)
-        && known.payloads().equals(ids)
-        && areSame(known.runs(), runs)) {
-      return known.bytes();
-    }
-    OptionalLong bytes = TemplateSizes.growth(spec, variables, files);
-    if (bytes.isPresent()) {
-      expansions.values().removeIf(each -> each.spec().refersTo(null));
-      expansions.put(
-          service.id(),
-          new Expansion(
-              new WeakReference<>(spec),
-              ids,
-              runs.stream().map(WeakReference::new).toList(),
-              bytes.getAsLong()));
-    }
-    return bytes.orElse(0);
-  }
-
-  /** Not by number: a refused run leaves its number to the next. */
-  private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
-    return known.size() == runs.size()
-        && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));
-  }
-
-  /** The latest run of a global job also reaches nodes that join after its end. */
-  private static List<JobRun> runsWithTasks(Service service) {
-    JobStatus job = service.job();
-    boolean global = service.spec().mode() instanceof ServiceMode.GlobalJob;
-    return job == null
-        ? List.of()
-        : job.runs().stream()
-            .filter(run -> run.isActive() || (global && run.iteration() == job.iteration()))
-            .toList();
+    return object instanceof Service service ? taskCopies.of(whole, service) : 0;
   }
 }

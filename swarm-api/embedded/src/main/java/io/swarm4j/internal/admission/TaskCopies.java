@@ -1,0 +1,190 @@
+package io.swarm4j.internal.admission;
+
+import io.swarm4j.model.Hold;
+import io.swarm4j.model.Id;
+import io.swarm4j.model.JobRun;
+import io.swarm4j.model.JobStatus;
+import io.swarm4j.model.Node;
+import io.swarm4j.model.PayloadReference;
+import io.swarm4j.model.PayloadVersion;
+import io.swarm4j.model.Service;
+import io.swarm4j.model.ServiceMode;
+import io.swarm4j.model.ServiceSpec;
+import io.swarm4j.model.StoreObject;
+import io.swarm4j.model.Task;
+import io.swarm4j.model.TaskStatus.ContainerStatus;
+import io.swarm4j.model.UpdatePolicy.FailureAction;
+import io.swarm4j.model.VersionedPayload;
+import io.swarm4j.model.internal.JobVariables;
+import io.swarm4j.model.internal.QuotaAmounts;
+import io.swarm4j.orchestrator.ServiceWrites;
+import io.swarm4j.store.State;
+import io.swarm4j.store.VersionedNames;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes that nodes keep for the tasks of a service: copies of secrets and configs, and the most
+ * that templates can add. Thread-safe.
+ */
+final class TaskCopies {
+  /** A file in memory takes whole pages. */
+  private static final int PAGE = 4096;
+
+  /** What the files of a task depend on. */
+  private record Content(long specVersion, List<PayloadVersion> inPlace) {}
+
+  private record Key(Id service, long specVersion, List<Id> payloads) {}
+
+  private record Expansion(
+      WeakReference<ServiceSpec> spec,
+      List<WeakReference<VersionedPayload>> files,
+      List<WeakReference<JobRun>> runs,
+      long bytes) {
+    boolean isObsolete() {
+      return spec.refersTo(null) || files.stream().anyMatch(file -> file.refersTo(null));
+    }
+  }
+
+  /** What templates add to a task, which is costly to find out. */
+  private final Map<Key, Expansion> expansions = new ConcurrentHashMap<>();
+
+  /**
+   * Each task that has not ended counts with what it holds, or with its successor if that is
+   * larger.
+   */
+  long of(State whole, Service service) {
+    State own = whole.in(service.scope());
+    Map<Content, Long> known = new HashMap<>();
+    List<Long> held =
+        whole.tasksOf(service.id()).stream()
+            .filter(task -> holdsFiles(whole, task))
+            .map(
+                task ->
+                    known.computeIfAbsent(
+                        contentOf(task), content -> ofTask(own, service, content)))
+            .sorted(Comparator.reverseOrder())
+            .toList();
+    long wanted = service.isRemoved() ? 0 : Math.max(1, QuotaUsage.tasks(whole, service));
+    long next =
+        versionsToCome(service)
+            .map(version -> ofTask(own, service, new Content(version, List.of())))
+            .reduce(0, Math::max);
+    long total = QuotaAmounts.product(Math.max(0, wanted - held.size()), next);
+    for (int i = 0; i < held.size(); i++) {
+      total = QuotaAmounts.sum(total, Math.max(held.get(i), i < wanted ? next : 0));
+    }
+    return total;
+  }
+
+  /** The specs of which the swarm can start tasks without a further check. */
+  private static LongStream versionsToCome(Service service) {
+    Hold hold = service.hold();
+    boolean rollsBack =
+        ServiceWrites.wayBack(service) != null
+            && service.spec().effectiveUpdate().failureAction() == FailureAction.ROLLBACK;
+    long now = service.specVersion();
+    return LongStream.of(
+            now,
+            hold == null ? now : hold.stableVersion(),
+            rollsBack ? service.previousVersion() : now)
+        .distinct();
+  }
+
+  private static boolean holdsFiles(State whole, Task task) {
+    Node node = task.nodeId() == null ? null : whole.node(task.nodeId());
+    return node != null && task.holdsNode() && node.status().state() != Node.NodeState.DOWN;
+  }
+
+  private static Content contentOf(Task task) {
+    ContainerStatus container = task.status().container();
+    return new Content(task.specVersion(), container == null ? List.of() : container.payloads());
+  }
+
+  private long ofTask(State own, Service service, Content content) {
+    ServiceSpec spec =
+        Objects.requireNonNullElse(service.specAt(content.specVersion()), service.spec());
+    long bytes = 0;
+    List<Map.Entry<PayloadReference, VersionedPayload>> files = new ArrayList<>();
+    for (PayloadReference reference : spec.task().container().payloads()) {
+      VersionedPayload payload = payload(own, reference, content.inPlace());
+      if (payload != null) {
+        bytes += Math.max(PAGE, payload.data().size());
+        files.add(Map.entry(reference, payload));
+      }
+    }
+    List<Id> ids = files.stream().map(file -> ((StoreObject) file.getValue()).id()).toList();
+    return bytes
+        + ofTemplates(
+            new Key(service.id(), content.specVersion(), ids), spec, runsWithTasks(service), files);
+  }
+
+  /** The version that a task has, if that is known and still stored; else the one it would get. */
+  private static @Nullable VersionedPayload payload(
+      State own, PayloadReference reference, List<PayloadVersion> inPlace) {
+    PayloadVersion had =
+        inPlace.stream()
+            .filter(reference::follows)
+            .max(Comparator.comparingInt(PayloadVersion::version))
+            .orElse(null);
+    VersionedPayload stored = null;
+    if (had != null) {
+      String name = had.name() + "@" + had.version();
+      stored = had.secret() ? VersionedNames.secret(own, name) : VersionedNames.config(own, name);
+    }
+    return stored != null ? stored : VersionedNames.payload(own, reference);
+  }
+
+  private long ofTemplates(
+      Key key,
+      ServiceSpec spec,
+      List<JobRun> runs,
+      List<Map.Entry<PayloadReference, VersionedPayload>> files) {
+    Expansion known = expansions.get(key);
+    if (known != null && known.spec().refersTo(spec) && areSame(known.runs(), runs)) {
+      return known.bytes();
+    }
+    List<Map<String, String>> variables = new ArrayList<>();
+    variables.add(JobVariables.of(spec, null));
+    runs.forEach(run -> variables.add(JobVariables.of(spec, run)));
+    OptionalLong bytes = TemplateSizes.growth(spec, variables, files);
+    if (bytes.isPresent()) {
+      expansions.values().removeIf(Expansion::isObsolete);
+      expansions.put(
+          key,
+          new Expansion(
+              new WeakReference<>(spec),
+              files.stream().map(file -> new WeakReference<>(file.getValue())).toList(),
+              runs.stream().map(WeakReference::new).toList(),
+              bytes.getAsLong()));
+    }
+    return bytes.orElse(0);
+  }
+
+  /** Not by number: a refused run leaves its number to the next. */
+  private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
+    return known.size() == runs.size()
+        && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));
+  }
+
+  /** The latest run of a global job also reaches nodes that join after its end. */
+  private static List<JobRun> runsWithTasks(Service service) {
+    JobStatus job = service.job();
+    boolean global = service.spec().mode() instanceof ServiceMode.GlobalJob;
+    return job == null
+        ? List.of()
+        : job.runs().stream()
+            .filter(run -> run.isActive() || (global && run.iteration() == job.iteration()))
+            .toList();
+  }
+}
