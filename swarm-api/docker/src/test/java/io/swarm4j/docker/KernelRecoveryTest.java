@@ -19,7 +19,6 @@ import io.swarm4j.model.Task;
 import io.swarm4j.network.dataplane.Difference;
 import io.swarm4j.testing.DockerHosts;
 import io.swarm4j.testing.DockerHosts.Host;
-import io.swarm4j.testing.Flaky;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +34,6 @@ class KernelRecoveryTest extends OnKernelPlane {
   }
 
   @Test
-  @Flaky(
-      "seen once, cause unknown: after the restart, a container reached only one task of a new service")
   void anAgentThatStartsAgainKeepsTheWaysOfItsContainersUpToDate() {
     Task client =
         running("balance").stream()

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.swarm4j.agent.Container;
 import io.swarm4j.agent.TaskContext;
+import io.swarm4j.docker.ContainerNetworking.Attachments;
+import io.swarm4j.docker.ContainerNetworking.NetworkEndpoint;
 import io.swarm4j.model.ContainerSpec;
+import io.swarm4j.model.Ip;
 import io.swarm4j.model.Mount;
 import io.swarm4j.model.MountBuilder;
 import io.swarm4j.model.Payload;
@@ -18,6 +21,7 @@ import io.swarm4j.time.RealTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +76,30 @@ class TaskCleanupTest {
       assertThat(secret).hasContent("x");
     }
     assertThat(secret.getParent().getParent()).doesNotExist();
+  }
+
+  /** If the file disappears in the middle of a start, Docker runs the container without it. */
+  @Test
+  void nodeOfTheSameNameOnAnotherEngineLeavesTheResolverFileAlone() throws Exception {
+    NetworkEndpoint endpoint =
+        new NetworkEndpoint(OWNER, Ip.parse("10.0.77.2"), null, List.of(), null);
+    Attachments overlay =
+        new Attachments(OWNER, List.of(endpoint), List.of("10.0.77.1"), Map.of(), List.of());
+    host.docker("network", "create", "--subnet", "10.0.77.0/24", OWNER);
+    try (DockerRuntime first = on(host).networking(task -> overlay).build()) {
+      Container container = first.create(TestTask.of(SLEEPER).context());
+      await(container.prepare());
+
+      try (DockerRuntime second = on(HOSTS.host(1)).build()) {
+        await(second.recover());
+      }
+
+      String id = await(container.start()).id();
+      assertThat(host.docker("exec", id, "cat", ResolverFile.PATH))
+          .startsWith("nameserver 10.0.77.1");
+    } finally {
+      host.docker("network", "rm", OWNER);
+    }
   }
 
   @Test
