@@ -46,6 +46,9 @@ final class HostDevices {
       } else if (!OverlayDevices.isPlaced(bridge, overlay)) {
         ip.addAll(OverlayDevices.move(overlay));
       } else {
+        if (!bridge.linkAddress().equals(OverlayDevices.linkAddress(overlay.address()))) {
+          host.announceChangesOfLinkAddress(overlay.bridge());
+        }
         ip.add(OverlayDevices.setLinkAddress(overlay));
       }
       if (bridge == null || !present.containsKey(overlay.vxlan()) || !fits(overlay.vxlan(), port)) {

@@ -45,6 +45,12 @@ record NamespaceTools(NetworkNamespace namespace, CommandRunner commands) {
     run("sh", "-c", "[ ! -e \"$0\" ] || echo 1 > \"$0\"", "/proc/sys/net/" + setting);
   }
 
+  /** Otherwise the neighbors of a device keep sending to its former address for up to a minute. */
+  void announceChangesOfLinkAddress(String device) {
+    turnOn("ipv4/conf/" + device + "/arp_notify");
+    turnOn("ipv6/conf/" + device + "/ndisc_notify");
+  }
+
   /** A file of {@code /proc/net}; empty if the kernel does not have it. */
   String procNet(String name) {
     Path file = Path.of("/proc/net", name);

@@ -40,8 +40,7 @@ record WrongLinkAddress(String task, Link link, String intended) {
 
   /** Sets it, and tells the neighbors, who may have heard of the other. */
   void cure(NamespaceTools inTask) {
-    inTask.turnOn("ipv4/conf/" + link.name() + "/arp_notify");
-    inTask.turnOn("ipv6/conf/" + link.name() + "/ndisc_notify");
+    inTask.announceChangesOfLinkAddress(link.name());
     inTask.ip(List.of("link set " + link.name() + " address " + intended));
   }
 }

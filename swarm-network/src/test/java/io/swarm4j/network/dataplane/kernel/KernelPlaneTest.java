@@ -476,6 +476,20 @@ class KernelPlaneTest {
   }
 
   @Test
+  void aTaskReachesItsNodeAtOnceAfterARestartHasCorrectedTheLinkAddressOfTheBridge()
+      throws Exception {
+    hosts.serve("h1");
+    planes.get(0).close();
+    hosts.run("h1", "ip", "link", "set", "s4jb4097", "address", "7a:00:00:00:00:01");
+    assertThat(hosts.get("a", NODE1, 80)).isEqualTo("h1");
+
+    planes.set(0, plane(1));
+    serve(2, A, B);
+
+    assertThat(hosts.get("a", NODE1, 80)).isEqualTo("h1");
+  }
+
+  @Test
   void aBridgeThatAnEngineHasMadeInPlaceOfOursBecomesPartOfTheOverlay() throws Exception {
     serve(2, A, B);
     String anew = "ip link del $0; ip link add $0 type bridge; ip addr add $1/24 dev $0";
