@@ -133,7 +133,7 @@
     <!-- The JVMs that share a module's test classes. -->
     <surefire.forkCount>2</surefire.forkCount>
     <!-- The tiers of tests, as expressions of JUnit tags: see CONTRIBUTING.md. -->
-    <excludedGroups>integration | flaky</excludedGroups>
+    <excludedGroups>integration</excludedGroups>
   </properties>
 
   <dependencyManagement>
@@ -871,7 +871,7 @@
       <id>quick</id>
       <properties>
         <output.directory>target/quick</output.directory>
-        <excludedGroups>slow | integration | flaky</excludedGroups>
+        <excludedGroups>slow | integration</excludedGroups>
         <forbiddenapis.skip>true</forbiddenapis.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
@@ -905,16 +905,7 @@
         <groups>integration</groups>
         <!-- Each has engines and nodes of its own, which take the whole machine. -->
         <surefire.forkCount>1</surefire.forkCount>
-        <excludedGroups>flaky</excludedGroups>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Only the tests marked @Flaky: the only ones that are ever tried again. -->
-      <id>flaky</id>
-      <properties>
-        <groups>flaky</groups>
-        <excludedGroups>!flaky</excludedGroups>
-        <surefire.rerunFailingTestsCount>2</surefire.rerunFailingTestsCount>
+        <excludedGroups/>
       </properties>
     </profile>
     <profile>

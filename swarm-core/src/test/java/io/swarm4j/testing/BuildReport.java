@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,24 +11,14 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
-import org.w3c.dom.Document;
-import org.w3c.dom.Element;
-import org.w3c.dom.NodeList;
-import org.xml.sax.SAXException;
 
-/**
- * What a build tells at its end about the tests of all modules: which were left out and why, and
- * which passed only when they were tried again.
- */
+/** What a build tells at its end about the tests of all modules: which were left out and why. */
 public final class BuildReport {
   private static final int DEEPEST_MODULE = 3;
   private static final String ABORTED = "this test needs ";
   private static final Pattern CLASS = Pattern.compile("\\[class:([^\\]]+)\\]");
 
   private final Map<String, Set<String>> leftOut = new TreeMap<>();
-  private final Set<String> flakes = new TreeSet<>();
 
   private BuildReport() {}
 
@@ -65,14 +54,6 @@ public final class BuildReport {
     if (Files.exists(skipped)) {
       Files.readAllLines(skipped).forEach(this::readSkipped);
     }
-    Path reports = built.resolve("surefire-reports");
-    if (Files.isDirectory(reports)) {
-      try (Stream<Path> files = Files.list(reports)) {
-        for (Path file : files.filter(each -> each.toString().endsWith(".xml")).toList()) {
-          readCases(file);
-        }
-      }
-    }
   }
 
   private void readSkipped(String line) {
@@ -88,32 +69,11 @@ public final class BuildReport {
     }
   }
 
-  /** Surefire notes the failures of a test that passed in the end below its entry. */
-  private void readCases(Path file) throws IOException {
-    try {
-      Document report =
-          DocumentBuilderFactory.newDefaultInstance().newDocumentBuilder().parse(file.toFile());
-      for (String kind : List.of("flakyFailure", "flakyError")) {
-        NodeList found = report.getElementsByTagName(kind);
-        for (int i = 0; i < found.getLength(); i++) {
-          Element test = (Element) found.item(i).getParentNode();
-          flakes.add(test.getAttribute("classname") + "." + test.getAttribute("name"));
-        }
-      }
-    } catch (ParserConfigurationException | SAXException unreadable) {
-      throw new IOException("cannot read " + file, unreadable);
-    }
-  }
-
   void print(PrintStream out) {
     if (!leftOut.isEmpty()) {
       out.println("Tests that were left out, by what this machine lacks:");
       leftOut.forEach(
           (reason, tests) -> out.println("  " + reason + ": " + String.join(", ", tests)));
-    }
-    if (!flakes.isEmpty()) {
-      out.println("Flaky tests that passed only when they were tried again: " + flakes.size());
-      flakes.forEach(test -> out.println("  " + test));
     }
   }
 }

@@ -27,23 +27,15 @@ class BuildReportTest {
   }
 
   @Test
-  void namesWhatWasLeftOutByReasonAndWhatWasFlaky() throws IOException {
+  void namesWhatWasLeftOutByReason() throws IOException {
     write("pom.xml", "");
-    write("one/pom.xml", "");
+    write("group/one/pom.xml", "");
     write(
-        "one/target/skipped-tests.txt",
+        "group/one/target/skipped-tests.txt",
         """
         [engine:junit-jupiter]/[class:a.b.Engines]: this test needs an engine
         [engine:junit-jupiter]/[class:a.b.Mixed]/[method:pulls()]: this test needs an engine
         [engine:junit-jupiter]/[class:a.b.Mixed]/[method:browses()]: this test needs a browser
-        """);
-    write("group/two/pom.xml", "");
-    write(
-        "group/two/target/surefire-reports/TEST-c.D.xml",
-        """
-        <testsuite><testcase name="sure" classname="c.D"/>
-        <testcase name="shaky" classname="c.D"><flakyError message="m" type="t"/></testcase>
-        </testsuite>
         """);
 
     assertThat(report())
@@ -52,13 +44,11 @@ class BuildReportTest {
             Tests that were left out, by what this machine lacks:
               a browser: Mixed
               an engine: Engines, Mixed
-            Flaky tests that passed only when they were tried again: 1
-              c.D.shaky
             """);
   }
 
   @Test
-  void isEmptyIfAllTestsRanAndPassedAtOnce() throws IOException {
+  void isEmptyIfAllTestsRan() throws IOException {
     write("pom.xml", "");
 
     assertThat(report()).isEmpty();
