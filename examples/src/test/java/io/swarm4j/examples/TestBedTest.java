@@ -21,6 +21,10 @@ class TestBedTest {
     return DockerHosts.run(command);
   }
 
+  private static String shell(String line) {
+    return DockerHosts.run(List.of("sh", "-c", line));
+  }
+
   private static String name(String socket) {
     return DockerHosts.run(
         List.of("docker", "-H", "unix://" + socket, "info", "--format", "{{.Name}}"));
@@ -35,7 +39,12 @@ class TestBedTest {
     List<String> lines =
         testbed("up", "--hosts", "2", "--owner", owner, "--no-images").lines().toList();
     String bed = lines.get(0).split("\t")[1];
+    // Another test may get the bed's number at once, so a device marks the switch of this one.
+    String mark = "mark" + owner;
+    String inSwitch = "ip -n s4j" + bed + "-sw link";
     try {
+      shell(inSwitch + " add " + mark + " type bridge");
+      assertThat(shell(inSwitch)).contains(mark);
       assertThat(testbed("list").lines()).contains(bed);
       assertThat(testbed("show", bed).lines()).containsExactlyElementsOf(lines);
       String socket = lines.get(2).split("\t")[3];
@@ -51,6 +60,8 @@ class TestBedTest {
     } finally {
       testbed("down", bed);
     }
-    assertThat(testbed("list").lines()).doesNotContain(bed);
+    assertThat(shell(inSwitch + " || true"))
+        .as("the switch, by which a bed is listed")
+        .doesNotContain(mark);
   }
 }

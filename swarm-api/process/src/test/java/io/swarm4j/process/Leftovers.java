@@ -1,5 +1,6 @@
 package io.swarm4j.process;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class Leftovers {
     String identity = identity(directory);
     try (Stream<Path> tasks = Files.list(directory.resolve("tasks"));
         Stream<Path> memory = Files.list(Path.of("/dev/shm"));
-        Stream<Path> groups = groups(Path.of("/sys/fs/cgroup"))) {
+        Stream<Path> groups = groups(new File("/sys/fs/cgroup"), 4)) {
       return Stream.of(
               tasks,
               memory.filter(file -> file.toString().contains(identity)),
@@ -43,10 +44,12 @@ final class Leftovers {
     }
   }
 
-  private static Stream<Path> groups(Path root) throws IOException {
-    return Files.isDirectory(root)
-        ? Files.find(root, 4, (path, attributes) -> attributes.isDirectory())
-        : Stream.empty();
+  /** Not by Files.find, which fails when a group of another test disappears. */
+  private static Stream<Path> groups(File root, int depth) {
+    File[] children = depth == 0 ? null : root.listFiles(File::isDirectory);
+    return Stream.concat(
+        Stream.of(root.toPath()),
+        Stream.ofNullable(children).flatMap(Stream::of).flatMap(child -> groups(child, depth - 1)));
   }
 
   private static String identity(Path directory) throws IOException {
