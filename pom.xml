@@ -903,8 +903,6 @@
       <id>integration</id>
       <properties>
         <groups>integration</groups>
-        <!-- Each has engines and nodes of its own, which take the whole machine. -->
-        <surefire.forkCount>1</surefire.forkCount>
         <excludedGroups/>
       </properties>
     </profile>
