@@ -20,7 +20,9 @@ final class LogPosition {
 
   private final Map<Stream, Mark> marks = new EnumMap<>(Stream.class);
   private @Nullable Instant first;
-  private boolean again;
+
+  /** Whether the log is read again, and has not yet come to where the first reading began. */
+  private boolean beforeFirst;
 
   /** The last line of one stream. */
   private static final class Mark {
@@ -53,7 +55,7 @@ final class LogPosition {
 
   /** From when on the log is to be read again; empty if from where it was the first time. */
   Optional<Instant> rewind() {
-    again = true;
+    beforeFirst = true;
     marks.values().forEach(Mark::rewind);
     return marks.values().stream()
         .map(mark -> mark.at)
@@ -64,9 +66,10 @@ final class LogPosition {
 
   /** Advances past a line; false if it was passed before. */
   boolean pass(Stream stream, Instant at) {
+    beforeFirst = beforeFirst && first != null && at.isBefore(first);
     Mark mark = marks.get(stream);
     if (mark == null) {
-      if (again && first != null && at.isBefore(first)) {
+      if (beforeFirst) {
         return false;
       }
       mark = new Mark();

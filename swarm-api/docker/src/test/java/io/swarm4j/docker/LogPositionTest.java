@@ -58,6 +58,28 @@ class LogPositionTest {
   }
 
   @Test
+  void anOlderLineThatIsStoredAfterTheFirstIsNotLost() {
+    position.pass(STDOUT, at(2));
+    position.rewind();
+
+    assertThat(position.pass(STDOUT, at(2))).isFalse();
+    assertThat(position.pass(STDERR, at(1))).isTrue();
+  }
+
+  @Test
+  void aTailBeginsAtItsFirstLineInTheOrderOfTheLog() {
+    position.pass(STDERR, at(2));
+
+    for (int i = 0; i < 2; i++) {
+      position.rewind();
+      assertThat(position.pass(STDERR, at(0))).isFalse();
+      assertThat(position.pass(STDOUT, at(0))).isFalse();
+      assertThat(position.pass(STDERR, at(2))).isFalse();
+    }
+    assertThat(position.pass(STDOUT, at(1))).isTrue();
+  }
+
+  @Test
   void aClockThatGoesBackHidesNothing() {
     position.pass(STDOUT, at(9));
     position.rewind();
