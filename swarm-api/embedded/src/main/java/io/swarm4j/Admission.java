@@ -9,132 +9,194 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * A link of the chain that every request passes before anything is stored. It may change or refuse
- * what is asked for.
+ * An admission hook, which may change or reject a request before the swarm stores anything.
  *
  * <pre>{@code
  * Swarm.builder()
- *     .admission(request -> request.change(ServiceSpec.class, s -> s.withEnv("TENANT", request.scope())))
+ *     .admission(
+ *         request -> request.change(ServiceSpec.class, s -> s.withEnv("TENANT", request.scope())))
  *     .admission(Admission.restricted());
  * }</pre>
  *
- * <p>Links run in their order, on threads that may block, for several requests at a time. A link
- * may see a request more than once: again after another link has changed it, and on the leader if
- * another manager took it. It also sees plans, and requests that fail later. So it has no side
- * effects, and does not change its own result.
+ * <p>Hooks run in the order in which they were added. They run on threads that may block, and for
+ * several requests at a time, so they must be thread-safe.
+ *
+ * <p>A hook may see a request more than once. It is called again after another hook has changed the
+ * request, and again on the leader if another manager received the request. It also sees plans, and
+ * requests that fail later. A hook must therefore have no side effects, and must not make a further
+ * change to a spec that it has already changed.
+ *
+ * <p>See {@code docs/admission.md} in the manual.
  */
 @FunctionalInterface
 public interface Admission {
 
   /**
-   * Admits a request by returning. Any exception refuses it; the caller is shown the text of a
-   * {@code PermissionDeniedException} or {@code InvalidSpecException}.
+   * Reviews what a request does to one object. Returning normally admits the request, and throwing
+   * any exception rejects it. The caller is shown the message of a {@code
+   * PermissionDeniedException} or an {@code InvalidSpecException}.
+   *
+   * @param request the proposed change, which is valid only during this call
    */
   void review(Request request);
 
   /**
-   * How long this link may take for all objects of one request; 10 s by default, at most 20 s.
-   * After that its thread is interrupted and the request is refused.
+   * Returns how long this hook may take to review all objects of one request. After that time, the
+   * hook's thread is interrupted and the request is rejected.
+   *
+   * @return the time limit, which is 10 seconds by default and is capped at 20 seconds
    */
   default Duration timeLimit() {
     return Duration.ofSeconds(10);
   }
 
   /**
-   * The link that allows only what is known to keep a task inside its container and its scope, and
-   * sets limits where a service has none. It applies to every scope, the default one included.
+   * Returns the restricted profile, a hook that allows only those settings that are known to keep a
+   * task inside its container and its scope. The profile also sets resource limits on services that
+   * have none. By default it applies to every scope, including the default scope.
+   *
+   * @return the restricted profile with its default settings
    */
   static Restricted restricted() {
     return RestrictedProfile.DEFAULT;
   }
 
-  /** What a request does to one object. Valid during the call of the link. */
+  /**
+   * The change that a request would make to one object, as an admission hook sees it. An instance
+   * is valid only during the call to {@link Admission#review}.
+   */
   interface Request {
-    /** On whose behalf it is made; empty for the program itself. */
+    /**
+     * {@return the user on whose behalf the request is made, or an empty string for the program
+     * itself}
+     */
     String caller();
 
-    /** The name of the object's scope; empty for the default scope. */
+    /** {@return the name of the object's scope, or an empty string for the default scope} */
     String scope();
 
     /**
-     * What it is about: {@code service}, {@code job run}, {@code network}, {@code secret}, {@code
-     * config}, {@code volume}, {@code record}, {@code exec}, {@code node}, {@code cluster} or
-     * {@code scope}. Later versions may add kinds.
+     * Returns the kind of object that the request concerns. Later versions may add kinds.
+     *
+     * @return {@code service}, {@code job run}, {@code network}, {@code secret}, {@code config},
+     *     {@code volume}, {@code record}, {@code exec}, {@code node}, {@code cluster} or {@code
+     *     scope}
      */
     String kind();
 
     /**
-     * The name of the object; for {@code exec} that of the task, for a record {@code kind/name}.
+     * Returns the name of the object. For the kind {@code exec}, this is the name of the task. For
+     * a record, it has the form {@code kind/name}.
+     *
+     * @return the name of the object
      */
     String name();
 
     /**
-     * The spec so far, such as a {@code ServiceSpec}; empty if the object is new, or has a spec of
-     * another type.
+     * Returns the spec that the object has before the request.
+     *
+     * @param <T> the type of the spec
+     * @param type the expected class of the spec, such as {@code ServiceSpec.class}
+     * @return the current spec, or empty if the object is new or its spec has another type
      */
     <T> Optional<T> before(Class<T> type);
 
     /**
-     * The spec that is asked for, as the links have left it; empty if the object is removed, or has
-     * a spec of another type.
+     * Returns the requested spec, including the changes that hooks have made so far.
+     *
+     * @param <T> the type of the spec
+     * @param type the expected class of the spec, such as {@code ServiceSpec.class}
+     * @return the requested spec, or empty if the request removes the object or the spec has
+     *     another type
      */
     <T> Optional<T> after(Class<T> type);
 
-    /** The parameters of a job run; empty for other kinds. */
+    /**
+     * {@return the parameters of the job run, or an empty map if the request does not start a job
+     * run}
+     */
     Map<String, String> parameters();
 
-    /** The whole swarm, with all scopes, as it would be after the request. */
+    /** {@return the state of the whole swarm, with all scopes, as it would be after the request} */
     View state();
 
     /**
-     * Changes the spec that is asked for, if it is of this type. A link can change a {@code
-     * ServiceSpec}, an {@code ExecSpec}, the {@code NetworkSpec} of a new network, and the labels
-     * of a {@code SecretSpec} or {@code ConfigSpec}, but no name. Any other change refuses the
-     * request.
+     * Changes the requested spec if it has the given type, and otherwise does nothing.
+     *
+     * <p>A hook can change a {@code ServiceSpec}, an {@code ExecSpec}, the {@code NetworkSpec} of a
+     * new network, and the labels of a {@code SecretSpec} or {@code ConfigSpec}. It cannot change
+     * the name of an object. Any other change causes the request to be rejected.
+     *
+     * @param <T> the type of the spec
+     * @param type the class of the specs to change, such as {@code ServiceSpec.class}
+     * @param change a function that returns the changed spec
      */
     <T> void change(Class<T> type, UnaryOperator<T> change);
 
     /**
-     * Refuses the whole request.
+     * Rejects the whole request by throwing an exception.
      *
-     * @param reason shown to the caller
+     * @param reason the explanation that is shown to the caller
      * @throws io.swarm4j.model.PermissionDeniedException always
      */
     void refuse(String reason);
   }
 
-  /** The {@linkplain #restricted restricted profile}. Immutable; each method returns another. */
+  /**
+   * The {@linkplain #restricted restricted profile}, with methods that relax or adjust its rules.
+   * Instances are immutable, so each method returns a modified copy.
+   */
   interface Restricted extends Admission {
-    /** The same for named scopes only, so that the platform's own services can have any rights. */
+    /**
+     * Returns a copy of this profile that applies only to named scopes. The platform's own services
+     * in the default scope can then have any privileges.
+     *
+     * @return the modified copy
+     */
     Restricted exceptDefaultScope();
 
     /**
-     * The same with any value allowed in some fields, and in all below them.
+     * Returns a copy of this profile that allows any value in the given fields and in all fields
+     * nested in them.
      *
-     * @param fields paths as in the refusals, without indexes, such as {@code
-     *     ServiceSpec.task.logDriver}
-     * @throws io.swarm4j.model.InvalidSpecException if there is no such field
+     * @param fields the paths of the fields as the profile's error messages show them, but without
+     *     indexes, such as {@code ServiceSpec.task.logDriver}
+     * @return the modified copy
+     * @throws io.swarm4j.model.InvalidSpecException if a path does not name a field
      */
     Restricted allowing(String... fields);
 
     /**
-     * The same with other limits for a task that has none; by default 0.5 CPUs, 512 MiB and 1,024
-     * processes.
+     * Returns a copy of this profile that sets different limits on tasks that have none. The
+     * defaults are 0.5 CPUs, 512 MiB of memory and 1,024 processes.
      *
-     * @param limits CPUs and memory; 0 sets no limit
-     * @param processes also the most that a task may ask for; 0 sets no limit
+     * @param limits the CPU and memory limits, where 0 sets no limit
+     * @param processes the limit on processes, which is also the highest limit that a task may
+     *     request; 0 sets no limit
+     * @return the modified copy
+     * @throws io.swarm4j.model.InvalidSpecException if a limit is invalid
      */
     Restricted withLimits(Resources limits, long processes);
 
     /**
-     * The same with other ports that a service may choose to publish; by default those from 1024
-     * on. The ports of the swarm itself stay closed.
+     * Returns a copy of this profile that lets services choose their published ports from a
+     * different range. The default range is 1024 to 65535. The ports that the swarm itself uses are
+     * never allowed.
+     *
+     * @param first the lowest allowed port
+     * @param last the highest allowed port
+     * @return the modified copy
+     * @throws io.swarm4j.model.InvalidSpecException if the range is empty or is not within 1 to
+     *     65535
      */
     Restricted withPorts(int first, int last);
 
     /**
-     * The same for tasks that are not containers, too. Such a task has all rights of its node, so
-     * this is for tests, and for container runtimes that do not report that they pull images.
+     * Returns a copy of this profile that also accepts tasks that are not containers. Such a task
+     * has all the privileges of its node. Use this method only in tests, or for container runtimes
+     * that do not report that they pull images.
+     *
+     * @return the modified copy
      */
     Restricted onAnyRuntime();
   }

@@ -6,12 +6,21 @@ import io.swarm4j.model.Check;
 import java.time.Duration;
 
 /**
- * Scales replicated services by their load. It is a {@link Controller} of records, which uses
- * nothing but the public API, and does nothing unless it is started.
+ * Scales replicated services according to their load. The autoscaler does nothing until you
+ * {@linkplain #start start} it.
  *
- * <p>Every five seconds it divides a service's load by the target. It adds tasks at once, and
- * removes them when they have not been needed for the calm period. The actor of each change in the
- * {@link History} gives the reason.
+ * <pre>{@code
+ * Autoscaler.start(swarm);
+ * Autoscaler.policies(swarm).put("web", Autoscaler.Policy.cpu(0.5, 2, 10));
+ * }</pre>
+ *
+ * <p>Every five seconds, the autoscaler divides the total load of a service by the target load per
+ * task to obtain the number of replicas. It adds tasks immediately, but removes tasks only when
+ * they have not been needed for the policy's calm period. The {@link History} shows the reason for
+ * each change in its actor field.
+ *
+ * <p>The autoscaler is an ordinary {@link Controller} that uses only the public API. See {@code
+ * docs/usage.md} in the manual.
  */
 public final class Autoscaler {
   private static final Records.Codec<Policy> CODEC =
@@ -19,29 +28,38 @@ public final class Autoscaler {
 
   private Autoscaler() {}
 
-  /** What is measured. */
+  /** The kind of load by which a service is scaled. */
   public enum Metric {
-    /** The cores that a task keeps busy. */
+    /** The number of CPU cores that the tasks keep busy. */
     CPU,
-    /** The open connections of a task. */
+    /** The number of open connections to the tasks. */
     CONNECTIONS
   }
 
   /**
-   * How one service is scaled.
+   * The rules by which the autoscaler scales one service.
    *
-   * @param target the load that each task shall have
-   * @param min the fewest replicas; at least 1, because no task measures no load
-   * @param max the most replicas
-   * @param calm how long fewer tasks must have been enough before they are removed
+   * @param metric the kind of load to measure
+   * @param target the load that each task should have, which must be greater than 0
+   * @param min the minimum number of replicas, which must be at least 1 because load cannot be
+   *     measured without a task
+   * @param max the maximum number of replicas, which must be at least {@code min}
+   * @param calm how long fewer tasks must have been sufficient before the service is scaled down
    */
   public record Policy(Metric metric, double target, int min, int max, Duration calm) {
     private static final Duration CALM = Duration.ofMinutes(5);
 
     /**
-     * Validates the fields.
+     * Creates a policy and validates its components.
      *
-     * @throws io.swarm4j.model.InvalidSpecException naming each wrong one
+     * @param metric the kind of load to measure
+     * @param target the load that each task should have, which must be greater than 0
+     * @param min the minimum number of replicas, which must be at least 1 because load cannot be
+     *     measured without a task
+     * @param max the maximum number of replicas, which must be at least {@code min}
+     * @param calm how long fewer tasks must have been sufficient before the service is scaled down
+     * @throws io.swarm4j.model.InvalidSpecException if a component is invalid; the message names
+     *     each invalid component
      */
     public Policy {
       Check.of("Autoscaler.Policy")
@@ -53,31 +71,68 @@ public final class Autoscaler {
           .orThrow();
     }
 
-    /** Each task shall keep so many cores busy; with a calm period of five minutes. */
+    /**
+     * Returns a policy that scales by CPU usage, with a calm period of five minutes.
+     *
+     * @param cores the number of cores that each task should keep busy, such as 0.5
+     * @param min the minimum number of replicas, at least 1
+     * @param max the maximum number of replicas
+     * @return the policy
+     * @throws io.swarm4j.model.InvalidSpecException if {@code cores} is not positive, {@code min}
+     *     is less than 1, or {@code max} is less than {@code min}
+     */
     public static Policy cpu(double cores, int min, int max) {
       return new Policy(Metric.CPU, cores, min, max, CALM);
     }
 
-    /** Each task shall have so many open connections; with a calm period of five minutes. */
+    /**
+     * Returns a policy that scales by the number of open connections, with a calm period of five
+     * minutes.
+     *
+     * @param open the number of open connections that each task should have
+     * @param min the minimum number of replicas, at least 1
+     * @param max the maximum number of replicas
+     * @return the policy
+     * @throws io.swarm4j.model.InvalidSpecException if {@code open} is not positive, {@code min} is
+     *     less than 1, or {@code max} is less than {@code min}
+     */
     public static Policy connections(double open, int min, int max) {
       return new Policy(Metric.CONNECTIONS, open, min, max, CALM);
     }
 
-    /** The same with another calm period. */
+    /**
+     * Returns a copy of this policy with a different calm period.
+     *
+     * @param newCalm how long fewer tasks must have been sufficient before the service is scaled
+     *     down
+     * @return the modified copy
+     * @throws io.swarm4j.model.InvalidSpecException if the duration is negative
+     */
     public Policy withCalm(Duration newCalm) {
       return new Policy(metric, target, min, max, newCalm);
     }
   }
 
   /**
-   * The policies, each under the name of its service. In the swarm that you started, {@code
-   * acme/web} names a service of another scope.
+   * Returns the stored scaling policies. Put a policy under the name of a service to have that
+   * service scaled, and remove the policy to stop the scaling. On the operator's swarm, a name such
+   * as {@code acme/web} refers to a service in another scope.
+   *
+   * @param swarm the swarm or scope that stores the policies
+   * @return the policies, as records that are named after their services
    */
   public static Records<Policy> policies(Swarm swarm) {
     return swarm.records("autoscaler", CODEC);
   }
 
-  /** Carries the policies out while this process leads; start it in every manager's process. */
+  /**
+   * Starts the autoscaler in this process. It applies the policies only while the manager of this
+   * process is the leader, so call this method in the process of every manager.
+   *
+   * @param swarm the swarm or scope whose policies are applied
+   * @return a registration that stops the autoscaler when it is closed
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed
+   */
   public static Controller.Registration start(Swarm swarm) {
     Records<Policy> policies = policies(swarm);
     return swarm.control(policies, new ScalingController(swarm, policies));

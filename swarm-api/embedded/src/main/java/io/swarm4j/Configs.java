@@ -8,64 +8,140 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The configs of a swarm, named by id, name, {@code name@version} or unique id prefix. Thread-safe.
+ * Creates, rotates and removes the configs of a swarm. A config is versioned data that tasks read
+ * as a file. Obtain an instance from {@link Swarm#configs()}.
+ *
+ * <p>Methods identify a config by its id, by its name (which means the latest version), by {@code
+ * name@version}, or by a unique prefix of its id. Implementations are thread-safe. See {@code
+ * docs/secrets.md} in the manual.
  */
 public interface Configs {
 
-  /** Creates a config; its name must be free. */
+  /**
+   * Creates the first version of a config.
+   *
+   * @param spec the name, content and labels of the config
+   * @return the stored config
+   * @throws io.swarm4j.model.ConflictException if a config with this name already exists
+   */
   Config create(ConfigSpec spec);
 
-  /** Asynchronous version of {@link #create}. */
+  /**
+   * Creates a config asynchronously. See {@link #create} for the details and the possible failures.
+   *
+   * @param spec the name, content and labels of the config
+   * @return a stage that completes with the stored config
+   */
   CompletionStage<Config> createAsync(ConfigSpec spec);
 
   /**
-   * Adds a version to an existing config. Tasks that start from now on get it, unless their
-   * reference selects a version.
+   * Adds a version to an existing config. Tasks that start from now on receive the new version,
+   * unless their reference selects a specific version. To update all running tasks as well, use
+   * {@link #rotate}.
+   *
+   * @param spec the name of the existing config, with the new content
+   * @return the new version of the config
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
    */
   Config addVersion(ConfigSpec spec);
 
-  /** Asynchronous version of {@link #addVersion}. */
+  /**
+   * Adds a version to an existing config asynchronously. See {@link #addVersion} for the details
+   * and the possible failures.
+   *
+   * @param spec the name of the existing config, with the new content
+   * @return a stage that completes with the new version of the config
+   */
   CompletionStage<Config> addVersionAsync(ConfigSpec spec);
 
   /**
-   * Replaces the labels of a config, if it still has the version that the caller has read. Nothing
-   * else of a config can change.
+   * Replaces the labels of a config, provided that the config has not changed since the caller read
+   * it. The labels are the only part of a stored config that can change.
+   *
+   * @param config the id, name or unique id prefix of the config
+   * @param version the value of {@code meta().version()} in the config that the caller has read
+   * @param labels the labels that replace all current labels
+   * @return the updated config
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
+   * @throws io.swarm4j.model.ConflictException if the config has changed since the caller read it
    */
   Config updateLabels(String config, long version, Map<String, String> labels);
 
-  /** Asynchronous version of {@link #updateLabels}. */
+  /**
+   * Replaces the labels of a config asynchronously. See {@link #updateLabels} for the details and
+   * the possible failures.
+   *
+   * @param config the id, name or unique id prefix of the config
+   * @param version the value of {@code meta().version()} in the config that the caller has read
+   * @param labels the labels that replace all current labels
+   * @return a stage that completes with the updated config
+   */
   CompletionStage<Config> updateLabelsAsync(
       String config, long version, Map<String, String> labels);
 
   /**
-   * Adds a version and distributes it to all tasks that use the config. Running tasks get it as
-   * their references say ({@code SIGNAL}, {@code HOT}); all others are replaced under their
-   * service's update policy. References that select an earlier version change to the new one.
+   * Adds a version to a config, distributes it to all tasks that use the config, and waits for
+   * their confirmation.
    *
-   * @param timeout how long to wait for confirmations
-   * @return which tasks have confirmed the new version in time, and which have not
+   * <p>A running task receives the new file in place if its reference has the change policy {@code
+   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service.
+   * References that select an earlier version are changed to select the new version.
+   *
+   * @param spec the name of the existing config, with the new content
+   * @param timeout how long to wait for the confirmations; the rotation continues after the timeout
+   * @return a report of which tasks have confirmed the new version in time and which have not
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
    */
   Rotation rotate(ConfigSpec spec, Duration timeout);
 
-  /** Asynchronous version of {@link #rotate}. */
+  /**
+   * Adds a version to a config and distributes it to the tasks asynchronously. See {@link #rotate}
+   * for the details and the possible failures.
+   *
+   * @param spec the name of the existing config, with the new content
+   * @param timeout how long to wait for the confirmations; the rotation continues after the timeout
+   * @return a stage that completes with a report of which tasks have confirmed the new version in
+   *     time and which have not
+   */
   CompletionStage<Rotation> rotateAsync(ConfigSpec spec, Duration timeout);
 
-  /** The names of the services that use any version of a config. */
+  /**
+   * Returns the services that use any version of a config.
+   *
+   * @param config the id, name or unique id prefix of the config
+   * @return the names of the services, in alphabetical order
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
+   */
   List<String> users(String config);
 
   /**
-   * Removes a config.
+   * Removes one version of a config. A plain name means the latest version.
    *
-   * @throws io.swarm4j.model.ConflictException if services use it, with their names
+   * @param config the id, name, {@code name@version} or unique id prefix of the config
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
+   * @throws io.swarm4j.model.ConflictException if services use this version; the message names the
+   *     services
    */
   void remove(String config);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes one version of a config asynchronously. See {@link #remove} for the details and the
+   * possible failures.
+   *
+   * @param config the id, name, {@code name@version} or unique id prefix of the config
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> removeAsync(String config);
 
-  /** One config. */
+  /**
+   * Returns one version of a config. A plain name means the latest version.
+   *
+   * @param config the id, name, {@code name@version} or unique id prefix of the config
+   * @return the config
+   * @throws io.swarm4j.model.NotFoundException if there is no such config
+   */
   Config get(String config);
 
-  /** All configs, by name and version. */
+  /** {@return all versions of all configs, sorted by name and then by version} */
   List<Config> list();
 }

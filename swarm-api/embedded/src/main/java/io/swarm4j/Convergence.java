@@ -13,19 +13,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of waiting until a service is what its spec says. {@code toString()} returns a
- * sentence that names the cause.
+ * The outcome of waiting for a service to match its spec, as {@link Services#await} returns it. The
+ * {@code toString()} method of each outcome returns a sentence for users that names the cause.
+ *
+ * <pre>{@code
+ * Convergence outcome = swarm.services().await("web", Duration.ofSeconds(30));
+ * if (outcome instanceof Convergence.TimedOut timedOut) {
+ *   timedOut.problems().forEach(System.out::println);
+ * }
+ * }</pre>
+ *
+ * <p>See {@code docs/embedding.md} in the manual.
  */
 public sealed interface Convergence {
 
-  /** Whether the service is what its spec says. */
+  /** {@return whether the service matches its spec} */
   default boolean isConverged() {
     return this instanceof Converged;
   }
 
   /**
-   * Whether a release is ready and waits for {@link Services#promote} or {@link Services#abort}.
-   * Such an outcome is a {@link Paused}.
+   * Returns whether a new release of the service is ready and is waiting for {@link
+   * Services#promote} or {@link Services#abort}. Such an outcome is an instance of {@link Paused}.
+   *
+   * @return true if a release is waiting to be promoted or aborted
    */
   default boolean isHeld() {
     return this instanceof Paused paused
@@ -34,13 +45,16 @@ public sealed interface Convergence {
   }
 
   /**
-   * The service is what its spec says: all wanted tasks run the current spec on connected nodes,
-   * are ready, listen on their declared ports and have stayed; its ports are open, and its name
-   * resolves. Tasks that have completed, and that the restart policy does not restart, need not
-   * run.
+   * The outcome when the service matches its spec.
+   *
+   * <p>All desired tasks run the current spec on connected nodes, are ready, listen on their
+   * declared ports, and have kept running for a short time. The ports of the service are open, and
+   * its name resolves. A task that has completed does not need to run if the restart policy does
+   * not restart it.
    *
    * @param service the service
-   * @param tasks number of running tasks; for a job, of completed tasks in its last run
+   * @param tasks the number of running tasks or, for a job, the number of completed tasks in its
+   *     last run
    */
   record Converged(Service service, int tasks) implements Convergence {
 
@@ -63,9 +77,14 @@ public sealed interface Convergence {
   }
 
   /**
-   * The swarm does nothing more until you change the service: too many tasks failed in an update,
-   * all restart attempts are used, or a service that it depends on has failed for good. Or a
-   * release {@link #isHeld}.
+   * The outcome when the swarm makes no further progress until you act. This happens when too many
+   * tasks have failed during an update, when all restart attempts are used up, or when a service
+   * that this service depends on has failed permanently. It also happens when a release {@linkplain
+   * #isHeld is waiting to be promoted}.
+   *
+   * @param service the service
+   * @param why the reason why the swarm has stopped making progress
+   * @param problems the problems of individual tasks, or of the service as a whole
    */
   record Paused(Service service, String why, List<Problem> problems) implements Convergence {
 
@@ -75,7 +94,12 @@ public sealed interface Convergence {
     }
   }
 
-  /** The update failed, and the previous spec is in force again. */
+  /**
+   * The outcome when an update has failed and the service runs its previous spec again.
+   *
+   * @param service the service after the rollback
+   * @param why the reason for the rollback
+   */
   record RolledBack(Service service, String why) implements Convergence {
 
     @Override
@@ -84,7 +108,13 @@ public sealed interface Convergence {
     }
   }
 
-  /** The last run of a job has failed. */
+  /**
+   * The outcome when the last run of a job has failed.
+   *
+   * @param service the job
+   * @param run the run that has failed
+   * @param problems the problems of the run's tasks
+   */
   record JobFailed(Service service, JobRun run, List<Problem> problems) implements Convergence {
 
     @Override
@@ -94,7 +124,7 @@ public sealed interface Convergence {
     }
   }
 
-  /** The service was removed meanwhile. */
+  /** The outcome when the service was removed during the wait. */
   record Removed() implements Convergence {
 
     @Override
@@ -103,7 +133,14 @@ public sealed interface Convergence {
     }
   }
 
-  /** The service did not converge in time; {@code problems} says why. */
+  /**
+   * The outcome when the service did not converge before the timeout.
+   *
+   * @param waited how long the caller has waited
+   * @param running the number of ready tasks that run the current spec
+   * @param wanted the number of tasks that the spec requires
+   * @param problems the reasons why the service has not converged
+   */
   record TimedOut(Duration waited, int running, int wanted, List<Problem> problems)
       implements Convergence {
 
@@ -117,14 +154,14 @@ public sealed interface Convergence {
   }
 
   /**
-   * Why a task, or the service as a whole, is not what its spec says.
+   * A reason why a task, or the service as a whole, does not match its spec.
    *
-   * @param task the task; null if it is about the service as a whole, such as a published port that
-   *     is not open
-   * @param name name of the task, such as {@code web.4}, or of the service
-   * @param state state of the task
-   * @param reason why the task does not run, as data
-   * @param text the same reason as text
+   * @param task the id of the task, or null if the problem concerns the whole service, such as a
+   *     published port that is not open
+   * @param name the name of the task, such as {@code web.4}, or the name of the service
+   * @param state the state of the task
+   * @param reason the reason in a structured form, or null if there is only a text
+   * @param text the reason as text for users
    */
   record Problem(
       @Nullable TaskId task, String name, TaskState state, @Nullable Reason reason, String text) {

@@ -4,26 +4,47 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Compares the listeners, endpoints, maps, devices and name servers of every data plane with the
- * state of the swarm, tries the data path to other machines, and names each difference.
- * Thread-safe.
+ * Finds and repairs errors in the network configuration of a swarm. Obtain an instance from {@link
+ * Swarm#doctor()}.
+ *
+ * <p>The doctor compares the listeners, endpoints, maps, devices and name servers of every data
+ * plane (the component that carries the traffic of tasks) with the state of the swarm. It also
+ * tests the connections to other machines, and reports each difference. Implementations are
+ * thread-safe.
+ *
+ * <p>See {@code docs/troubleshooting.md} in the manual.
  */
 public interface Doctor {
 
-  /** Checks every data plane and changes nothing. Returns one entry for each, by place. */
+  /**
+   * Checks every data plane without changing anything.
+   *
+   * @return one diagnosis for each data plane
+   */
   List<Diagnosis> check();
 
-  /** Asynchronous version of {@link #check}. */
+  /**
+   * Checks every data plane asynchronously. See {@link #check} for the details and the possible
+   * failures.
+   *
+   * @return a stage that completes with one diagnosis for each data plane
+   */
   CompletionStage<List<Diagnosis>> checkAsync();
 
   /**
-   * Checks every data plane and repairs what is missing or wrong. What other programs hold, such as
-   * a port, cannot be repaired and still differs in the next check.
+   * Checks every data plane, and repairs missing or wrong configuration. A resource that another
+   * program holds, such as a port, cannot be repaired and is reported again by the next check.
    *
-   * @return the differences before the repair
+   * @return the differences that existed before the repair, as one diagnosis for each data plane
    */
   List<Diagnosis> repair();
 
-  /** Asynchronous version of {@link #repair}. */
+  /**
+   * Checks and repairs every data plane asynchronously. See {@link #repair} for the details and the
+   * possible failures.
+   *
+   * @return a stage that completes with the differences that existed before the repair, as one
+   *     diagnosis for each data plane
+   */
   CompletionStage<List<Diagnosis>> repairAsync();
 }

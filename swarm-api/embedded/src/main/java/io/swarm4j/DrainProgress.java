@@ -7,32 +7,43 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How far the drain of a node is.
+ * The progress of draining a node, as {@link Nodes#drainProgress} reports it.
  *
- * @param node host name of the node
- * @param since when the drain began
- * @param until when the tasks end that are still there
- * @param tasks how many tasks the node had when the drain began
- * @param remaining those that are still there
+ * @param node the host name of the node
+ * @param since the time at which the drain began
+ * @param until the deadline at which the tasks that remain on the node are stopped
+ * @param tasks the number of tasks that the node had when the drain began
+ * @param remaining the tasks that are still on the node
  */
 public record DrainProgress(
     String node, Instant since, Instant until, int tasks, List<LeavingTask> remaining) {
 
+  /**
+   * Creates a progress report with an immutable copy of the remaining tasks.
+   *
+   * @param node the host name of the node
+   * @param since the time at which the drain began
+   * @param until the deadline at which the tasks that remain on the node are stopped
+   * @param tasks the number of tasks that the node had when the drain began
+   * @param remaining the tasks that are still on the node
+   */
   public DrainProgress {
     remaining = List.copyOf(remaining);
   }
 
-  /** How many tasks have left the node. */
+  /** {@return the number of tasks that have already left the node} */
   public int left() {
     return Math.max(0, tasks - remaining.size());
   }
 
-  /** Whether all tasks have left the node. */
+  /** {@return whether all tasks have left the node} */
   public boolean isDone() {
     return remaining.isEmpty();
   }
 
-  /** A sentence for users. */
+  /**
+   * Returns a description of the progress for users, including the status of each remaining task.
+   */
   @Override
   public String toString() {
     String count = node + ": " + Sentences.left(left(), tasks);

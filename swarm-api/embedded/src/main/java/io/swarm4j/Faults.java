@@ -5,125 +5,239 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * Injects faults into a real swarm, under the names that {@link io.swarm4j.sim.InjectedFault} has
- * for a simulated one. Thread-safe.
+ * Injects network and process faults into a real swarm, for tests. Obtain an instance from {@link
+ * Swarm#faults()} of a swarm that was started with {@link Swarm.Builder#faults faults(true)}, or as
+ * a parameter of a JUnit {@code SwarmTest}.
  *
  * <pre>{@code
- * try (var cut = faults.partition(List.of("w1"), List.of("m1", "w2"))) { ... }
- * try (var slow = faults.between("gateway", "orders").latency(Duration.ofMillis(300))) { ... }
+ * Faults faults = swarm.faults();
+ * try (Faults.Active cut = faults.partition(List.of("w1"), List.of("m1", "w2"))) {
+ *   // Node w1 cannot reach the other nodes inside this block.
+ * }
+ * try (Faults.Active slow = faults.between("gateway", "orders").latency(Duration.ofMillis(300))) {
+ *   // Each round trip between the two services takes 600 ms longer.
+ * }
  * }</pre>
  *
- * <p>A fault is in force when its method returns, and lasts until it is closed. It acts on open and
- * new connections and on datagrams: from task to task, to virtual addresses, and behind published
- * ports. Between nodes it also acts on heartbeats, assignments and the managers' log.
+ * <p>A fault is in effect when its method returns, and lasts until it is closed. A network fault
+ * affects open connections, new connections and datagrams, whether they go directly to a task, to a
+ * virtual address or through a published port. A fault between nodes also affects heartbeats, task
+ * assignments and the replication of the managers' log. The faults have the same names as those
+ * that {@link io.swarm4j.sim.InjectedFault} offers for a simulated swarm.
  *
- * <p>A name is that of a node ({@code w1}), a service ({@code shop_orders}, or {@code orders} if
- * only one stack has it) or a slot ({@code orders.2}). It includes tasks that start later. Where a
- * node and a service have the same name, write {@code node:name} or {@code service:name}.
+ * <p>The target of a fault is the name of a node ({@code w1}), a service ({@code shop_orders}, or
+ * {@code orders} if only one stack has such a service) or a slot ({@code orders.2}). The target
+ * includes tasks that start later. If a node and a service have the same name, write {@code
+ * node:name} or {@code service:name}.
  *
- * <p>Methods throw {@link io.swarm4j.model.NotFoundException} for an unknown name, and {@link
- * io.swarm4j.model.ConflictException} for a fault that cannot reach a task, such as a partition
- * that a native program could cross. A refused fault changes nothing.
+ * <p>All methods throw {@link io.swarm4j.model.NotFoundException} for an unknown name. They throw
+ * {@link io.swarm4j.model.ConflictException} for an ambiguous name, and for a fault that cannot be
+ * enforced on a task, such as a partition that a native program could bypass. A rejected fault
+ * changes nothing.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/testing.md} in the manual.
  */
 public interface Faults {
 
   /**
-   * Nothing passes between two groups. Peers meet silence, not a reset: attempts to connect time
-   * out, datagrams are lost, and open connections continue where they were once the fault ends.
+   * Blocks all traffic between two groups. The traffic is dropped silently, without a reset.
+   * Connection attempts time out, datagrams are lost, and open connections stall and then resume
+   * when the fault ends.
+   *
+   * @param some the names of the nodes, services or slots on one side
+   * @param others the names of the nodes, services or slots on the other side
+   * @return the fault, which ends when it is closed
+   * @throws io.swarm4j.model.InvalidSpecException if a group is empty, or if a name is in both
+   *     groups
    */
   Active partition(List<String> some, List<String> others);
 
-  /** A {@linkplain #partition partition} between a node, service or slot and everything else. */
+  /**
+   * Blocks all traffic between a node, service or slot and everything else, as a {@linkplain
+   * #partition partition} does.
+   *
+   * @param name the name of the node, service or slot
+   * @return the fault, which ends when it is closed
+   */
   Active isolation(String name);
 
   /**
-   * Nothing passes in one direction. Open connections still carry the other; no new one comes
-   * about, because a handshake needs both.
+   * Blocks the traffic in one direction. Open connections still carry data in the opposite
+   * direction. No new connection can be established, because a handshake needs both directions.
+   *
+   * @param from the name of the node, service or slot whose outgoing traffic is blocked
+   * @param to the name of the node, service or slot that no longer receives this traffic
+   * @return the fault, which ends when it is closed
    */
   Active cut(String from, String to);
 
-  /** A {@linkplain #cut one-way cut} from {@code name} to everything else. */
+  /**
+   * Blocks all outgoing traffic of a node, service or slot, as a {@linkplain #cut one-way cut}
+   * does.
+   *
+   * @param name the name of the node, service or slot
+   * @return the fault, which ends when it is closed
+   */
   Active muteness(String name);
 
-  /** A {@linkplain #cut one-way cut} from everything else to {@code name}. */
+  /**
+   * Blocks all incoming traffic of a node, service or slot, as a {@linkplain #cut one-way cut}
+   * does.
+   *
+   * @param name the name of the node, service or slot
+   * @return the fault, which ends when it is closed
+   */
   Active deafness(String name);
 
   /**
-   * The traffic between two nodes, services or slots, whichever of them has connected. With one
-   * service on both sides, it is the traffic among its tasks.
+   * Selects the traffic between two nodes, services or slots, so that a fault can be injected into
+   * it. It does not matter which side has opened a connection. If both names are the same service,
+   * the traffic among the tasks of that service is selected.
+   *
+   * @param one the name of the node, service or slot on one side
+   * @param other the name of the node, service or slot on the other side
+   * @return the link between the two sides, which has no fault yet
    */
   Link between(String one, String other);
 
   /**
-   * Suspends the processes of a slot or service, like a long pause of the garbage collector. On a
-   * node it suspends all tasks, the agent and the manager. Refused for Java code in this JVM.
+   * Suspends the processes of a slot or service, as a long garbage collection pause would. For a
+   * node, this suspends all its tasks, its agent and its manager.
+   *
+   * @param name the name of the node, service or slot
+   * @return the fault, which resumes the processes when it is closed
+   * @throws io.swarm4j.model.ConflictException if the service or slot has no running task, or if a
+   *     task is Java code in this JVM, whose threads cannot be suspended
    */
   Active freeze(String name);
 
   /**
-   * Kills the running tasks of a slot or service, which the swarm replaces as after any crash. On a
-   * node it kills the agent and the manager: the tasks continue, and a new agent takes them over
-   * when the fault ends. If the managers can be reached, they know of killed tasks on return.
+   * Kills the running tasks of a slot or service, or the agent and manager of a node.
+   *
+   * <p>The swarm replaces killed tasks as it does after any crash. If the managers are reachable,
+   * they already know that the tasks have ended when this method returns. When a node is killed,
+   * its tasks keep running, and a new agent takes them over when the fault ends.
+   *
+   * @param name the name of the node, service or slot
+   * @return the fault; closing it restarts a killed node, and has no effect for killed tasks
+   * @throws io.swarm4j.model.ConflictException if the service or slot has no running task, or if
+   *     the node is not running
    */
   Active kill(String name);
 
   /**
-   * A node loses power: its tasks are gone, and their peers meet silence. It starts again when the
-   * fault ends, which waits until the node is ready if it can reach the managers.
+   * Simulates a power failure of a node. The node's tasks disappear, and their peers receive no
+   * response. Closing the fault starts the node again and, if the node can reach the managers,
+   * waits until the node is ready.
+   *
+   * @param node the host name of the node
+   * @return the fault, which powers the node on when it is closed
+   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a service or slot
+   * @throws io.swarm4j.model.ConflictException if the node is not running
    */
   Active powerOff(String node);
 
-  /** Starts a node again that was powered off, killed or {@linkplain Nodes#halt halted}. */
+  /**
+   * Restarts a node that was powered off, killed or {@linkplain Nodes#halt halted}. This method
+   * does nothing if the node is running.
+   *
+   * @param node the host name of the node
+   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a service or slot
+   */
   void powerOn(String node);
 
-  /** The node of the leading manager {@linkplain #powerOff loses power}. */
+  /**
+   * Simulates a {@linkplain #powerOff power failure} of the node whose manager is currently the
+   * leader.
+   *
+   * @return the fault, which powers the node on when it is closed
+   * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
+   */
   Active leaderLoss();
 
   /**
-   * Declares that the native programs of a service accept connections, but open none, as a database
-   * does. Faults then reach all their traffic, and are no longer refused because of them.
+   * Declares that the native programs of a service only accept connections and never open any, as
+   * is typical of a database. Network faults cannot intercept the outgoing connections of a native
+   * program, so without this declaration a fault is rejected if the program could bypass it.
+   *
+   * @param service the name of the service
+   * @throws io.swarm4j.model.InvalidSpecException if the name is that of a node or slot
    */
   void serverOnly(String service);
 
-  /** Ends all faults, and waits until the nodes are ready again. */
+  /**
+   * Ends all faults, and waits until the nodes are ready again.
+   *
+   * @throws io.swarm4j.model.ConflictException after all faults have ended, if a task that started
+   *     during a fault could have bypassed that fault
+   */
   void heal();
 
-  /** The beginnings and ends of all faults so far, oldest first. */
+  /** {@return the start and end events of all faults so far, oldest first} */
   List<Event> timeline();
 
-  /** The traffic between two sides, in both directions. */
+  /**
+   * The traffic in both directions between two nodes, services or slots, as {@link Faults#between}
+   * selects it. Each method injects one fault into this traffic.
+   */
   interface Link {
 
-    /** See {@link Faults#partition}. */
+    /**
+     * Blocks all traffic between the two sides, as {@link Faults#partition} does.
+     *
+     * @return the fault, which ends when it is closed
+     */
     Active partition();
 
-    /** Delays data in each direction, so a round trip takes twice as long. Latencies add up. */
+    /**
+     * Delays the data in each direction, so that a round trip is delayed by twice the given time.
+     * The delays of several faults add up.
+     *
+     * @param oneWay the delay in each direction
+     * @return the fault, which ends when it is closed
+     * @throws io.swarm4j.model.InvalidSpecException if the delay is negative or longer than one
+     *     hour
+     */
     Active latency(Duration oneWay);
 
-    /** Limits each direction, for all connections of tasks together. */
+    /**
+     * Limits the data rate in each direction. All connections between the tasks of the two sides
+     * share the limit.
+     *
+     * @param bytesPerSecond the maximum rate in each direction
+     * @return the fault, which ends when it is closed
+     * @throws io.swarm4j.model.InvalidSpecException if the rate is not positive
+     */
     Active bandwidth(long bytesPerSecond);
 
-    /** Resets open TCP connections, and new ones for as long as the fault lasts. */
+    /**
+     * Resets the open TCP connections between the two sides, and resets new connections for as long
+     * as the fault lasts.
+     *
+     * @return the fault, which ends when it is closed
+     */
     Active reset();
   }
 
-  /** A fault that is in force. */
+  /** A fault that is in effect until it is closed. */
   interface Active extends AutoCloseable {
 
     /**
-     * Ends the fault. Idempotent.
+     * Ends the fault. Further calls have no effect.
      *
-     * @throws io.swarm4j.model.ConflictException after ending it, if a task that it could not reach
-     *     has started meanwhile
+     * @throws io.swarm4j.model.ConflictException after the fault has ended, if a task that started
+     *     during the fault could have bypassed it
      */
     @Override
     void close();
   }
 
   /**
-   * A fault has begun or ended.
+   * An entry of the {@linkplain Faults#timeline timeline}, which records that a fault has begun or
+   * ended.
    *
-   * @param text such as {@code begins: isolation of w1}
+   * @param at the time of the event
+   * @param text a description of the event, such as {@code begins: isolation of w1}
    */
   record Event(Instant at, String text) {}
 }

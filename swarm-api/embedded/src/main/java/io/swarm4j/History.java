@@ -6,70 +6,119 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What has happened to the services, tasks and nodes of a swarm, and why. The managers keep it with
- * the rest of their state, up to an age and size that the swarm's settings limit.
+ * The record of what has happened to the services, tasks and nodes of a swarm, and why. Obtain an
+ * instance from {@link Swarm#history()}.
  *
- * <p>Contents of secrets and configs are never part of it, and values of environment variables and
- * registry logins only as far as the service still has them. Thread-safe.
+ * <pre>{@code
+ * swarm.history().ofTask("web.1").forEach(System.out::println);
+ * }</pre>
+ *
+ * <p>The managers store the history with the rest of their state, and the swarm's settings limit
+ * its age and size. The history never contains the contents of secrets and configs. It contains the
+ * values of environment variables and registry logins only if the service still has those values.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/observing.md} in the manual.
  */
 public interface History {
 
   /**
-   * What happened to a service, the oldest first.
+   * Returns the history of a service.
    *
-   * @param service id or name; it may have been removed since
+   * @param service the id or name of the service, which may have been removed
+   * @return the entries, oldest first
+   * @throws io.swarm4j.model.NotFoundException if the service neither exists nor appears in the
+   *     history
    */
   List<HistoryEntry> ofService(String service);
 
   /**
-   * What happened to a task, or to all tasks of a slot, the oldest first.
+   * Returns the history of a task, or of all tasks that a slot has had.
    *
-   * @param task id of the task or name of the slot, such as {@code web.2}; it may be gone
+   * @param task the id of a task, or the name of a slot such as {@code web.2}; the task or slot may
+   *     no longer exist
+   * @return the entries, oldest first
+   * @throws io.swarm4j.model.NotFoundException if the task or slot neither exists nor appears in
+   *     the history
    */
   List<HistoryEntry> ofTask(String task);
 
   /**
-   * What happened to a node, the oldest first.
+   * Returns the history of a node.
    *
-   * @param node id or host name; it may have been removed since
+   * @param node the id or host name of the node, which may have been removed
+   * @return the entries, oldest first
+   * @throws io.swarm4j.model.NotFoundException if the node neither exists nor appears in the
+   *     history
    */
   List<HistoryEntry> ofNode(String node);
 
   /**
-   * What happened to a service, task, node or volume, the oldest first; empty if it is not known.
+   * Returns the history of the service, task, node or volume that has the given id.
+   *
+   * @param id the id of the object
+   * @return the entries, oldest first, or an empty list if the history does not mention the object
    */
   List<HistoryEntry> of(Id id);
 
   /**
-   * All that happened in a period, the oldest first.
+   * Returns everything that happened during a period.
    *
-   * @param after begin of the period, not part of it
-   * @param upTo end of the period
+   * @param after the start of the period, exclusive
+   * @param upTo the end of the period, inclusive
+   * @return the entries, oldest first
    */
   List<HistoryEntry> during(Instant after, Instant upTo);
 
   /**
-   * The services, nodes, tasks and volumes as they were after a revision. Networks, settings and
-   * the progress of jobs are those of now, secrets and configs are left out, and so are the
-   * addresses of tasks that are gone.
+   * Reconstructs the services, nodes, tasks and volumes as they were after a revision.
    *
-   * @throws io.swarm4j.model.NotFoundException if the history begins later, or the revision is not
-   *     reached yet
+   * <p>The networks, the settings and the progress of jobs in the result are the current ones. The
+   * result omits secrets, configs and the addresses of tasks that no longer exist.
+   *
+   * @param revision the revision of the swarm's state
+   * @return a snapshot of the past state
+   * @throws io.swarm4j.model.NotFoundException if the history begins after that revision, or if the
+   *     swarm has not reached the revision yet
    */
   View at(long revision);
 
-  /** The same at a point in time. */
+  /**
+   * Reconstructs the services, nodes, tasks and volumes as they were at a point in time. The limits
+   * of {@link #at(long)} apply.
+   *
+   * @param time the point in time
+   * @return a snapshot of the past state
+   * @throws io.swarm4j.model.NotFoundException if the history begins after that time
+   */
   View at(Instant time);
 
-  /** What differs between two revisions: services, nodes, and the task of each slot. */
+  /**
+   * Compares the services, the nodes and the task of each slot at two revisions.
+   *
+   * @param from the earlier revision
+   * @param to the later revision
+   * @return the differences between the two states
+   * @throws io.swarm4j.model.NotFoundException if the history does not cover one of the revisions
+   */
   List<HistoryDifference> between(long from, long to);
 
-  /** The same between two points in time. */
+  /**
+   * Compares the services, the nodes and the task of each slot at two points in time.
+   *
+   * @param from the earlier point in time
+   * @param to the later point in time
+   * @return the differences between the two states
+   * @throws io.swarm4j.model.NotFoundException if the history begins after one of the points in
+   *     time
+   */
   List<HistoryDifference> between(Instant from, Instant to);
 
-  /** The first revision that can be asked for. */
+  /** {@return the oldest revision that the history covers} */
   long firstRevision();
 
-  /** The first point in time that can be asked for; {@link Instant#MAX} if nothing is kept. */
+  /**
+   * {@return the earliest point in time that the history covers, or {@link Instant#MAX} if the
+   * history is empty}
+   */
   Instant firstTime();
 }

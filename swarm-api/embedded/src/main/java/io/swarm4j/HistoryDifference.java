@@ -5,28 +5,40 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What differs in a service, a node or the task of a slot between two moments.
+ * The difference in one service, node or slot between two past states, as {@link
+ * History#between(long, long)} reports it.
  *
- * @param subject what it is
- * @param name its name, such as {@code web.2} for a task
- * @param kind whether it was created, changed or removed
- * @param changes the fields that differ; empty for what was created or removed
+ * @param subject the type of the object that differs
+ * @param name the name of the object, such as {@code web.2} for a task
+ * @param kind whether the object was created, changed or removed
+ * @param changes the fields that differ, or an empty list if the object was created or removed
  */
 public record HistoryDifference(
     Subject subject, String name, HistoryEntry.Kind kind, List<FieldChange> changes) {
 
-  /** What can differ. */
+  /** The types of objects that the history compares. */
   public enum Subject {
+    /** The difference concerns a service. */
     SERVICE,
+    /** The difference concerns a node. */
     NODE,
+    /** The difference concerns the task of a slot. */
     TASK
   }
 
+  /**
+   * Creates a difference with an immutable copy of the changes.
+   *
+   * @param subject the type of the object that differs
+   * @param name the name of the object, such as {@code web.2} for a task
+   * @param kind whether the object was created, changed or removed
+   * @param changes the fields that differ, or an empty list if the object was created or removed
+   */
   public HistoryDifference {
     changes = List.copyOf(changes);
   }
 
-  /** A line, such as {@code web.2: node: n2 -> n3}. */
+  /** Returns a one-line description for users, such as {@code web.2: node: n2 -> n3}. */
   @Override
   public String toString() {
     return switch (kind) {

@@ -6,19 +6,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One thing that happened to a service, task or node.
+ * One event in the {@link History} of a service, task or node.
  *
- * @param revision the revision of the swarm's state that it led to
- * @param at when it happened
- * @param id the service, task or node
- * @param name its name at that time, such as {@code web.2} for a task
- * @param kind what happened
- * @param changes what changed, such as {@code state} from {@code RUNNING} to {@code FAILED}; empty
- *     for what was created or removed
- * @param text what happened, in words
- * @param cause why; empty if there is nothing to say
- * @param actor who did it: a user, a node, or a part of the engine such as {@code scheduler}; empty
- *     if no actor is named
+ * @param revision the revision of the swarm's state that the event produced
+ * @param at the time of the event
+ * @param id the id of the service, task or node
+ * @param name the name that the object had at that time, such as {@code web.2} for a task
+ * @param kind whether the object was created, changed or removed
+ * @param changes the changed fields, such as {@code state} from {@code RUNNING} to {@code FAILED},
+ *     or an empty list if the object was created or removed
+ * @param text a description of the event for users
+ * @param cause the reason for the event, or an empty string if none is recorded
+ * @param actor the user, node or engine component (such as {@code scheduler}) that caused the
+ *     event, or an empty string if none is recorded
  */
 public record HistoryEntry(
     long revision,
@@ -31,26 +31,49 @@ public record HistoryEntry(
     String cause,
     String actor) {
 
-  /** What can happen to a thing. */
+  /** The ways in which an object can change. */
   public enum Kind {
-    /** It is new. */
+    /** The object was created. */
     CREATED,
-    /** It has changed. */
+    /** The object was modified. */
     CHANGED,
-    /** It is gone. */
+    /** The object was removed. */
     REMOVED
   }
 
+  /**
+   * Creates an entry with an immutable copy of the changes.
+   *
+   * @param revision the revision of the swarm's state that the event produced
+   * @param at the time of the event
+   * @param id the id of the service, task or node
+   * @param name the name that the object had at that time, such as {@code web.2} for a task
+   * @param kind whether the object was created, changed or removed
+   * @param changes the changed fields, such as {@code state} from {@code RUNNING} to {@code
+   *     FAILED}, or an empty list if the object was created or removed
+   * @param text a description of the event for users
+   * @param cause the reason for the event, or an empty string if none is recorded
+   * @param actor the user, node or engine component (such as {@code scheduler}) that caused the
+   *     event, or an empty string if none is recorded
+   */
   public HistoryEntry {
     changes = List.copyOf(changes);
   }
 
-  /** The same with another cause. */
+  /**
+   * Returns a copy of this entry with a different cause.
+   *
+   * @param newCause the reason for the event, or an empty string for none
+   * @return the modified copy
+   */
   public HistoryEntry withCause(String newCause) {
     return new HistoryEntry(revision, at, id, name, kind, changes, text, newCause, actor);
   }
 
-  /** A sentence, such as {@code web.2 moved from n2 to n3, because node n2 is drained}. */
+  /**
+   * Returns a sentence for users, such as {@code web.2 moved from n2 to n3, because node n2 is
+   * drained}.
+   */
   @Override
   public String toString() {
     return name + " " + text + (cause.isEmpty() ? "" : ", because " + cause);

@@ -8,38 +8,52 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves the tag of an image to its current digest, so that all tasks of a spec run the same
- * image. Implementations must be thread-safe and must not block the caller.
+ * Resolves an image tag to its current digest, so that all tasks of a spec run the same image.
+ * Install a resolver with {@link Swarm.Builder#imageResolver}. Implementations must be thread-safe
+ * and must not block the caller.
  */
 @FunctionalInterface
 public interface ImageResolver {
 
-  /** Resolves nothing: specs keep their tags. */
+  /** A resolver that resolves no image, so that specs keep their tags. This is the default. */
   ImageResolver NONE =
       (image, authorization) -> CompletableFuture.completedFuture(Optional.empty());
 
   /**
-   * Resolves an image.
+   * Looks up the digest that an image reference currently has in its registry.
    *
-   * @param image reference such as {@code registry:5000/team/app:1.2}
-   * @param authorization login for the registry in the form of the Engine API's header {@code
-   *     X-Registry-Auth}; null for the login that the resolver has itself
-   * @return empty if this resolver does not resolve the image. Fails with {@link
-   *     io.swarm4j.model.NotFoundException} if the registry has no such image, {@link
-   *     io.swarm4j.model.PermissionDeniedException} if it refuses the login, and {@link
-   *     io.swarm4j.model.UnavailableException} if it gives no answer
+   * <p>The returned stage fails with {@link io.swarm4j.model.NotFoundException} if the registry has
+   * no such image, with {@link io.swarm4j.model.PermissionDeniedException} if the registry rejects
+   * the credentials, and with {@link io.swarm4j.model.UnavailableException} if the registry does
+   * not respond.
+   *
+   * @param image an image reference, such as {@code registry:5000/team/app:1.2}
+   * @param authorization the registry credentials in the format of the Engine API's {@code
+   *     X-Registry-Auth} header, or null to use the resolver's own credentials
+   * @return a stage that completes with the resolved image, or with an empty result if this
+   *     resolver does not handle the image
    */
   CompletionStage<Optional<ResolvedImage>> resolve(String image, @Nullable String authorization);
 
   /**
-   * The image that a registry has for a tag.
+   * The image that a tag refers to in a registry.
    *
-   * @param digest of the manifest, such as {@code sha256:…}; the same for the same content
-   * @param mediaType kind of the manifest
-   * @param size of the manifest, in bytes
-   * @param platforms what the image was built for
+   * @param digest the digest of the manifest, such as {@code sha256:…}, which identifies the
+   *     content of the image
+   * @param mediaType the media type of the manifest
+   * @param size the size of the manifest in bytes
+   * @param platforms the platforms for which the image was built
    */
   record ResolvedImage(String digest, String mediaType, long size, List<Platform> platforms) {
+    /**
+     * Creates a resolved image with an immutable copy of the platforms.
+     *
+     * @param digest the digest of the manifest, such as {@code sha256:…}, which identifies the
+     *     content of the image
+     * @param mediaType the media type of the manifest
+     * @param size the size of the manifest in bytes
+     * @param platforms the platforms for which the image was built
+     */
     public ResolvedImage {
       platforms = List.copyOf(platforms);
     }

@@ -9,86 +9,169 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs of the services that are jobs.
+ * Starts, awaits and cancels the runs of jobs. A job is a service whose tasks run to completion.
+ * Obtain an instance from {@link Swarm#jobs()}.
  *
- * <p>You create, change and remove a job like any other service, see {@link Services}. Its mode
- * makes it a job, and its {@link io.swarm4j.model.JobPolicy} says when it runs. Thread-safe.
+ * <pre>{@code
+ * JobPolicy policy =
+ *     JobPolicy.builder().onRequest(true).parameters(Map.of("FORMAT", "pdf")).build();
+ * swarm.services().apply(
+ *     ServiceSpec.of("report", "report:1")
+ *         .withMode(new ServiceMode.ReplicatedJob(1, 1))
+ *         .withJob(policy));
+ *
+ * JobRun started = swarm.jobs().run("report", Map.of("FORMAT", "html"));
+ * JobRun ended = swarm.jobs().await("report", started.iteration(), Duration.ofMinutes(1));
+ * System.out.println(ended.state());
+ * }</pre>
+ *
+ * <p>You create, update and remove a job through {@link Services}, like any other service. The
+ * service's mode makes it a job, and its {@link io.swarm4j.model.JobPolicy} determines when it
+ * runs.
+ *
+ * <p>All methods throw {@link io.swarm4j.model.NotFoundException} if there is no such service, and
+ * {@link io.swarm4j.model.InvalidSpecException} if the service is not a job. Implementations are
+ * thread-safe. See {@code docs/jobs.md} in the manual.
  */
 public interface Jobs {
 
   /**
-   * Starts a run now.
+   * Starts a run of a job, without waiting for the run to end.
    *
-   * @param parameters parameters by name; the others have the job's defaults
-   * @return the run, which continues in the background
-   * @throws io.swarm4j.model.InvalidSpecException if the service is no job, or if parameters are
-   *     unknown or missing
-   * @throws io.swarm4j.model.ConflictException if another run has not ended and the job does not
-   *     allow one more
+   * @param job the id, name or unique id prefix of the job
+   * @param parameters the parameters of the run, by name; omitted parameters take the job's
+   *     defaults
+   * @return the run that was started
+   * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, if a parameter is
+   *     unknown, or if a required parameter is missing
+   * @throws io.swarm4j.model.ConflictException if the job has reached its limit of concurrent runs
    */
   JobRun run(String job, Map<String, String> parameters);
 
-  /** Asynchronous version of {@link #run}. */
+  /**
+   * Starts a run of a job asynchronously. See {@link #run} for the details and the possible
+   * failures.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @param parameters the parameters of the run, by name; omitted parameters take the job's
+   *     defaults
+   * @return a stage that completes with the run that was started
+   */
   CompletionStage<JobRun> runAsync(String job, Map<String, String> parameters);
 
   /**
-   * Runs a job once and returns its {@linkplain #result result}, on any manager. A call waits for
-   * its turn if the job has as many runs as it may. It starts one run, also if the leader changes
-   * meanwhile; if the node of its task is lost, the task is repeated on another.
+   * Runs a job once, waits for the run to end, and returns its {@linkplain #result result}. You can
+   * call this method on any manager.
    *
-   * @param parameters parameters by name, 4 KiB in all; their values are no templates
-   * @return the result; an empty string if the job has left none
-   * @throws io.swarm4j.model.InvalidSpecException as {@link #run} does
-   * @throws io.swarm4j.model.ConflictException if the run has failed, was cancelled or has passed
-   *     its deadline, with the error of its task
-   * @throws io.swarm4j.model.UnavailableException if the time is up. The run is then cancelled as
-   *     far as a leader can be reached, but may have done its work
+   * <p>If the job has reached its limit of concurrent runs, the call waits for its turn. The call
+   * starts only one run, even if the leader changes in the meantime. If the node of the run's task
+   * is lost, the task is repeated on another node.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
+   *     expanded as templates
+   * @param timeout how long to wait for the result, including the wait for a turn
+   * @return the result of the run, or an empty string if the job has not set a result
+   * @throws io.swarm4j.model.InvalidSpecException if the service is not a job, or if the parameters
+   *     are unknown, missing or too large
+   * @throws io.swarm4j.model.ConflictException if the run has failed, was cancelled or has exceeded
+   *     its deadline; the message contains the error of the run's task
+   * @throws io.swarm4j.model.UnavailableException if the timeout expires; the run is then cancelled
+   *     if a leader is reachable, but it may already have done its work
    */
   default String call(String job, Map<String, String> parameters, Duration timeout) {
     throw new UnsupportedOperationException("call");
   }
 
-  /** Asynchronous version of {@link #call}. */
+  /**
+   * Runs a job once and provides its result asynchronously. See {@link #call} for the details and
+   * the possible failures.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @param parameters the parameters of the run, by name; the values may total 4 KiB and are not
+   *     expanded as templates
+   * @param timeout how long to wait for the result, including the wait for a turn
+   * @return a stage that completes with the result of the run, or an empty string if the job has
+   *     not set a result
+   */
   default CompletionStage<String> callAsync(
       String job, Map<String, String> parameters, Duration timeout) {
     throw new UnsupportedOperationException("callAsync");
   }
 
   /**
-   * What a run has {@linkplain io.swarm4j.agent.jvm.JvmTask#result answered}; of several tasks, the
-   * one in the first slot that has. Empty until then.
+   * Returns the {@linkplain io.swarm4j.agent.jvm.JvmTask#result result} that a run has produced. If
+   * several tasks of the run have set a result, the result of the first slot is returned.
    *
-   * @throws io.swarm4j.model.NotFoundException if the swarm no longer keeps the run
+   * @param job the id, name or unique id prefix of the job
+   * @param iteration the number of the run
+   * @return the result, or empty if no task of the run has completed with a result
+   * @throws io.swarm4j.model.NotFoundException if the run does not exist or the swarm no longer
+   *     keeps it
    */
   default Optional<String> result(String job, int iteration) {
     throw new UnsupportedOperationException("result");
   }
 
   /**
-   * Stops a run with all its tasks. A run that has ended does not change.
+   * Cancels a run and stops all its tasks. A run that has already ended is not changed.
    *
-   * @param iteration number of the run
+   * @param job the id, name or unique id prefix of the job
+   * @param iteration the number of the run
+   * @return the run after the cancellation
+   * @throws io.swarm4j.model.NotFoundException if the run does not exist or the swarm no longer
+   *     keeps it
    */
   JobRun cancel(String job, int iteration);
 
-  /** Asynchronous version of {@link #cancel}. */
+  /**
+   * Cancels a run asynchronously. See {@link #cancel} for the details and the possible failures.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @param iteration the number of the run
+   * @return a stage that completes with the run after the cancellation
+   */
   CompletionStage<JobRun> cancelAsync(String job, int iteration);
 
-  /** The runs that the swarm still keeps, newest first, including skipped ones. */
+  /**
+   * Returns the runs of a job that the swarm still keeps, including skipped runs.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @return the runs, newest first
+   */
   List<JobRun> runs(String job);
 
-  /** The time of the next scheduled run; empty if there is none. */
+  /**
+   * Returns the time of the next scheduled run of a job.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @return the time, or empty if the job has no schedule or the schedule has no further due time
+   */
   Optional<Instant> next(String job);
 
   /**
-   * Waits until a run has ended.
+   * Waits until a run has ended or the timeout expires. A timeout does not cause an exception, so
+   * check the state of the returned run.
    *
-   * @return the run; it has not ended yet if the timeout was too short
+   * @param job the id, name or unique id prefix of the job
+   * @param iteration the number of the run
+   * @param timeout how long to wait
+   * @return the run, which is still active if the timeout has expired
+   * @throws io.swarm4j.model.NotFoundException if the run does not exist or the swarm no longer
+   *     keeps it
    */
   @CheckReturnValue
   JobRun await(String job, int iteration, Duration timeout);
 
-  /** Asynchronous version of {@link #await}. */
+  /**
+   * Waits asynchronously until a run has ended or the timeout expires. See {@link #await} for the
+   * details and the possible failures.
+   *
+   * @param job the id, name or unique id prefix of the job
+   * @param iteration the number of the run
+   * @param timeout how long to wait
+   * @return a stage that completes with the run, which is still active if the timeout has expired
+   */
   @CheckReturnValue
   CompletionStage<JobRun> awaitAsync(String job, int iteration, Duration timeout);
 }

@@ -3,31 +3,48 @@ package io.swarm4j;
 import io.swarm4j.agent.jvm.JvmTask;
 
 /**
- * The right of one task to do a {@linkplain Workers worker}'s work. It ends when the task's member
- * closes or loses contact with the majority, or when the work moves to another member. Thread-safe.
+ * The exclusive right of one task to do the work of a declared {@linkplain Workers worker}. The
+ * worker's code receives the lease as its argument, and should work only while {@link #isHeld}
+ * returns true.
+ *
+ * <p>The lease ends when the cluster member that runs the task is closed or loses contact with the
+ * majority of the members, or when the work moves to another member. Implementations are
+ * thread-safe. See {@code docs/workers.md} in the manual.
  */
 public interface Lease {
 
   /**
-   * The fencing token: higher than that of every earlier holder. A store that refuses lower tokens
-   * than it has seen is safe even from a holder that was paused and has not noticed its end yet.
+   * Returns the fencing token of this lease. Pass the token with each write to an external store,
+   * and have the store reject tokens that are lower than the highest one it has seen. The store is
+   * then safe even from a former holder that was paused and has not yet noticed that its lease has
+   * ended.
+   *
+   * @return a number that is higher than the token of every earlier holder
    */
   long token();
 
   /**
-   * Whether the work is to continue. It compares the end of the lease with the monotonic clock, so
-   * it is false right after a pause that has outlasted the lease. After a kill it throws, as {@link
-   * JvmTask#stopping} does.
+   * Returns whether the lease is still held, so that the work may continue. This method compares
+   * the lease's expiry with the monotonic clock, so it returns false immediately after a process
+   * pause that has outlasted the lease. If the task has been killed, this method throws an {@link
+   * Error}, as {@link JvmTask#stopping} does.
+   *
+   * @return true if the work may continue
    */
   boolean isHeld();
 
   /**
-   * Waits until the lease ends, for work that is done by other threads.
+   * Blocks until the lease ends. Call this method if other threads do the actual work, so that the
+   * worker's code does not return early.
    *
-   * @throws InterruptedException if the thread is interrupted for another reason
+   * @throws InterruptedException if the thread is interrupted for a reason other than the end of
+   *     the lease
    */
   void awaitEnd() throws InterruptedException;
 
-  /** The task that holds it, with its output, secrets and owned resources. */
+  /**
+   * {@return the task that holds this lease, which gives access to its output, secrets and owned
+   * resources}
+   */
   JvmTask task();
 }

@@ -3,27 +3,30 @@ package io.swarm4j;
 import io.swarm4j.model.TaskId;
 
 /**
- * A task that has to leave its node and is still there.
+ * A task that has to leave its node, for example because the node is being drained, and has not
+ * left yet.
  *
- * @param task the task
- * @param name its name, such as {@code web.4}
- * @param stage how far it is
- * @param to host name of the node that it moves to; empty while there is none
- * @param text how far its successor is or, if it waits, why and what would help
+ * @param task the id of the task
+ * @param name the name of the task, such as {@code web.4}
+ * @param stage how far the move has progressed
+ * @param to the host name of the node to which the task is moving, or an empty string if no node
+ *     has been chosen
+ * @param text the progress of the replacement task or, if the task is waiting, the reason and a
+ *     possible remedy
  */
 public record LeavingTask(TaskId task, String name, Stage stage, String to, String text) {
 
-  /** How far a task is that has to leave. */
+  /** The stages that a task goes through when it leaves its node. */
   public enum Stage {
-    /** It runs, and its move has not begun or cannot continue. */
+    /** The task is running, and its move has not begun or cannot continue. */
     WAITING,
-    /** It runs until its successor is ready to take over. */
+    /** The task keeps running until its replacement on another node is ready to take over. */
     MOVING,
-    /** It was told to end. */
+    /** The task has been told to stop. */
     ENDING
   }
 
-  /** A sentence for users. */
+  /** Returns a sentence for users that describes the progress of the move. */
   @Override
   public String toString() {
     return switch (stage) {

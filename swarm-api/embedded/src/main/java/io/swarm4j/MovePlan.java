@@ -16,17 +16,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which tasks a drain, other labels of a node, or a rebalancing would move. The engine finds out as
- * for a {@link ServicePlan}: on a copy of the current state, in virtual time, with nodes that obey
- * at once.
+ * A prediction of which tasks would move if a node were drained or relabelled, or if the swarm were
+ * rebalanced. {@link Nodes#plan}, {@link Nodes#planDrain} and {@link Rebalance#plan} create such
+ * plans.
  *
- * @param node the node that changes; null for a rebalancing
- * @param version version of the node when the plan was made
- * @param spec what would be stored for the node; null for a rebalancing
+ * <p>As for a {@link ServicePlan}, the engine simulates the change on a copy of the current state,
+ * in virtual time, and assumes that nodes respond immediately.
+ *
+ * @param node the id of the node that changes, or null for a rebalancing
+ * @param version the version that the node had when the plan was created
+ * @param spec the spec that would be stored for the node, or null for a rebalancing
  * @param changes the fields that differ from the current spec of the node
- * @param services what happens to each service whose tasks start or end, by name
- * @param waiting tasks that cannot leave in time, with the reason and what would let them leave
- * @param remark how it ends if that is not as wanted; may be empty
+ * @param services the effect on each service whose tasks would start or stop, sorted by service
+ *     name
+ * @param waiting the tasks that could not leave in time, each with the reason and a possible remedy
+ * @param remark a description of the outcome if it is not the intended one, and otherwise an empty
+ *     string
  */
 public record MovePlan(
     @Nullable NodeId node,
@@ -37,6 +42,20 @@ public record MovePlan(
     List<LeavingTask> waiting,
     String remark) {
 
+  /**
+   * Creates a plan with immutable copies of the lists.
+   *
+   * @param node the id of the node that changes, or null for a rebalancing
+   * @param version the version that the node had when the plan was created
+   * @param spec the spec that would be stored for the node, or null for a rebalancing
+   * @param changes the fields that differ from the current spec of the node
+   * @param services the effect on each service whose tasks would start or stop, sorted by service
+   *     name
+   * @param waiting the tasks that could not leave in time, each with the reason and a possible
+   *     remedy
+   * @param remark a description of the outcome if it is not the intended one, and otherwise an
+   *     empty string
+   */
   public MovePlan {
     changes = List.copyOf(changes);
     services = List.copyOf(services);
@@ -44,20 +63,33 @@ public record MovePlan(
   }
 
   /**
-   * What happens to the tasks of one service.
+   * The effect of a {@link MovePlan} on the tasks of one service.
    *
-   * @param service name of the service
-   * @param wanted the number of tasks that it shall have
-   * @param fewestRunning the smallest number of tasks that run meanwhile
-   * @param steps the starts and ends of its tasks, in order of time
+   * @param service the name of the service
+   * @param wanted the number of tasks that the service should have
+   * @param fewestRunning the lowest number of tasks that would be running at any time during the
+   *     moves
+   * @param steps the starts and stops of the service's tasks, in chronological order
    */
   public record ServiceMoves(String service, int wanted, int fewestRunning, List<Step> steps) {
 
+    /**
+     * Creates an instance with an immutable copy of the steps.
+     *
+     * @param service the name of the service
+     * @param wanted the number of tasks that the service should have
+     * @param fewestRunning the lowest number of tasks that would be running at any time during the
+     *     moves
+     * @param steps the starts and stops of the service's tasks, in chronological order
+     */
     public ServiceMoves {
       steps = List.copyOf(steps);
     }
 
-    /** The tasks that move to another node. */
+    /**
+     * {@return the tasks that would move to another node, found by pairing the start and the stop
+     * of each slot}
+     */
     public List<Move> moves() {
       Map<SlotKey, String> from = new HashMap<>();
       Map<SlotKey, String> to = new HashMap<>();
@@ -73,7 +105,7 @@ public record MovePlan(
       return List.copyOf(moves);
     }
 
-    /** A sentence for users. */
+    /** Returns a sentence for users that states how many tasks keep running and lists the moves. */
     @Override
     public String toString() {
       return Stream.concat(
@@ -85,11 +117,11 @@ public record MovePlan(
   }
 
   /**
-   * A task that moves.
+   * The move of one task to another node.
    *
-   * @param task name of the task, such as {@code web.4}
-   * @param from host name of the node that it leaves
-   * @param to host name of the node where its successor runs
+   * @param task the name of the task, such as {@code web.4}
+   * @param from the host name of the node that the task leaves
+   * @param to the host name of the node on which the replacement task runs
    */
   public record Move(String task, String from, String to) {
     @Override
@@ -115,7 +147,7 @@ public record MovePlan(
     return part;
   }
 
-  /** The time until the last task has started or ended. */
+  /** {@return the predicted time until the last task has started or stopped} */
   public Duration duration() {
     return services.stream()
         .flatMap(service -> service.steps().stream())

@@ -9,15 +9,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a node should do, what it does, why the two differ, and what the swarm does about it.
+ * A status report of a node, as {@link Nodes#explain(String)} returns it. The report gives the
+ * node's desired state, its actual state, why they differ, and what the swarm is doing about the
+ * difference.
  *
  * @param node the node
- * @param standing how far it is from what its spec says
- * @param wanted what its spec says, in words
- * @param running number of tasks that run on it
- * @param doing what the swarm does about the difference, or why it does nothing
- * @param since since when
- * @param problems what keeps it from being what its spec says, and what else troubles it
+ * @param standing whether the node has reached the state that its spec describes
+ * @param wanted a description of the desired state
+ * @param running the number of tasks that run on the node
+ * @param doing what the swarm is doing about the difference, or why it is doing nothing
+ * @param since the time since which the node has been in this condition
+ * @param problems the reasons why the node does not match its spec, and any other problems of the
+ *     node
  */
 public record NodeAccount(
     Node node,
@@ -28,11 +31,23 @@ public record NodeAccount(
     Instant since,
     List<Problem> problems) {
 
+  /**
+   * Creates a report with an immutable copy of the problems.
+   *
+   * @param node the node
+   * @param standing whether the node has reached the state that its spec describes
+   * @param wanted a description of the desired state
+   * @param running the number of tasks that run on the node
+   * @param doing what the swarm is doing about the difference, or why it is doing nothing
+   * @param since the time since which the node has been in this condition
+   * @param problems the reasons why the node does not match its spec, and any other problems of the
+   *     node
+   */
   public NodeAccount {
     problems = List.copyOf(problems);
   }
 
-  /** The same in words. */
+  /** {@return this report with each part formatted as text for users} */
   public Account inWords() {
     return new Account(
         node.hostname(),
@@ -43,7 +58,7 @@ public record NodeAccount(
         ProblemText.problems(problems));
   }
 
-  /** A sentence for users. */
+  /** Returns this report as a sentence for users. */
   @Override
   public String toString() {
     return inWords().toString();

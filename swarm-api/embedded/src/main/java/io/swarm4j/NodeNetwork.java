@@ -13,22 +13,31 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * A data plane that comes with the runtime of a node. The node's tasks have addresses on networks
- * that connect several machines, instead of loopback addresses.
+ * A data plane that a node's runtime supplies, through {@link RuntimeFactory#network()}. A data
+ * plane is the component that carries the network traffic of tasks. With this data plane, the
+ * node's tasks get addresses on networks that span several machines, instead of loopback addresses.
+ *
+ * <p>Only authors of runtimes need to implement this interface. See {@code docs/extending.md} in
+ * the manual.
  */
 public interface NodeNetwork {
 
   /**
-   * The address that other nodes, and clients of published ports, use to reach the node; empty if
-   * that is the one which a node that is a process advertises.
+   * Returns the address at which other nodes, and the clients of published ports, reach this node.
+   *
+   * @return the address, or an empty string to use the address that the node advertises if it runs
+   *     as a separate process
    */
   String address();
 
   /**
-   * Names the IP address to which other nodes send the traffic of tasks, which may be translated. A
-   * node that is a process calls this before it creates the runtime, and when the address changes.
+   * Sets the IP address to which other nodes send the traffic for this node's tasks. The address
+   * may be translated by NAT. A node that runs as a separate process calls this method before it
+   * creates the runtime, and again whenever the address changes.
    *
-   * @throws ConflictException if the data plane cannot use it; by default any but its own
+   * @param address the IP address that the other nodes use
+   * @throws ConflictException if the data plane cannot use the address; the default implementation
+   *     accepts only the result of {@link #address()}
    */
   default void useDataPath(String address) {
     if (!address.equals(address())) {
@@ -42,43 +51,61 @@ public interface NodeNetwork {
   }
 
   /**
-   * What the spec of a network needs and this data plane does not support, with the reason. Does
-   * not block.
+   * Returns the settings of a network that this data plane does not support. This method must not
+   * block.
+   *
+   * @param spec the spec of the network
+   * @return one fault with the reason for each unsupported setting; the default implementation
+   *     returns an empty list
    */
   default List<Fault> unsupported(NetworkSpec spec) {
     return List.of();
   }
 
-  /** Subnets with a route on the node's host. No network may overlap them. May block. */
+  /**
+   * Returns the subnets for which the node's host has a route. The swarm does not let a network
+   * overlap these subnets. This method may block.
+   *
+   * @return the routed subnets; the default implementation returns an empty list
+   */
   default List<Subnet> hostRoutes() {
     return List.of();
   }
 
   /**
-   * Starts to follow the swarm's state. Called once, before the node gets tasks.
+   * Starts keeping the data plane's configuration in step with the swarm's state. This method is
+   * called once, before the node receives any task.
    *
-   * @param node the node
-   * @param states the newest state
-   * @param feed reports each change
+   * @param node the id of the node
+   * @param states supplies the latest state of the swarm
+   * @param feed reports each change to the state
    */
   void begin(NodeId node, Supplier<View> states, ChangeFeed feed);
 
   /**
-   * Compares the actual configuration with the intended one.
+   * Compares the actual configuration of the data plane with the intended configuration.
    *
    * @param repair whether to repair the differences
-   * @return the differences before the repair
+   * @return a stage that completes with the differences that existed before any repair
    */
   CompletionStage<List<Difference>> diagnose(boolean repair);
 
-  /** Published ports that are not open on this node. */
+  /**
+   * {@return the published ports that should be open on this node but are not} The default
+   * implementation returns an empty list.
+   */
   default List<PortProblem> portProblems() {
     return List.of();
   }
 
-  /** The revision of the state that is in force. */
+  /** {@return the revision of the swarm's state that the data plane has applied} */
   long appliedRevision();
 
-  /** Completes once a revision of the state is in force in the data plane. */
+  /**
+   * Waits asynchronously until the data plane has applied a revision of the swarm's state.
+   *
+   * @param revision the revision to wait for
+   * @return a stage that completes when the revision has been applied
+   */
   CompletionStage<Void> inForce(long revision);
 }

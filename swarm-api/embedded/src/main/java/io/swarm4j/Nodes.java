@@ -13,59 +13,142 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
-/** The nodes of a swarm, named by id, host name or unique id prefix. Thread-safe. */
+/**
+ * Adds, updates, drains and removes the nodes of a swarm. Obtain an instance from {@link
+ * Swarm#nodes()}.
+ *
+ * <pre>{@code
+ * swarm.nodes().join(NodeOptions.worker("w3"));
+ * swarm.nodes().drain("w1", Duration.ofMinutes(1));
+ * boolean drained = swarm.nodes().awaitDrained("w1", Duration.ofMinutes(2));
+ * }</pre>
+ *
+ * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
+ */
 public interface Nodes {
 
-  /** Starts another node in this JVM and joins it to the swarm. */
+  /**
+   * Starts another node in this JVM, joins it to the swarm, and waits up to 30 seconds for it to
+   * become ready.
+   *
+   * @param options the name, role and labels of the node
+   * @return the new node
+   * @throws io.swarm4j.model.ConflictException if a running node already has this name, or if the
+   *     swarm's nodes are separate processes, which join with a token instead
+   */
   Node join(NodeOptions options);
 
-  /** Asynchronous version of {@link #join}. */
+  /**
+   * Starts another node in this JVM and joins it to the swarm asynchronously. See {@link #join} for
+   * the details and the possible failures.
+   *
+   * @param options the name, role and labels of the node
+   * @return a stage that completes with the new node
+   */
   CompletionStage<Node> joinAsync(NodeOptions options);
 
   /**
-   * Stops a node of this JVM like a power failure: its tasks are killed, its clients get no answer,
-   * and it sends no more heartbeats. It stays in the list, and is soon down.
+   * Stops a node of this JVM as a power failure would. The node's tasks are killed, its clients
+   * receive no response, and it sends no more heartbeats. The node stays in the list of nodes,
+   * where it is soon marked as down.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node, or if the node is not
+   *     running in this JVM
    */
   void halt(String node);
 
   /**
-   * Changes the spec of a node: its name, labels, role or availability.
+   * Changes the name, labels, role or availability of a node.
    *
-   * @param change as for {@link Services#update(String, UnaryOperator)}
+   * @param node the id, host name or unique id prefix of the node
+   * @param change a function that returns the new spec; it may be called more than once, so it must
+   *     depend only on its argument and must not make a blocking call to the swarm
+   * @return the updated node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @throws io.swarm4j.model.ConflictException if the role of a node of an embedded swarm would
+   *     change, or if demoting a manager would leave the swarm without a quorum
    */
   Node update(String node, UnaryOperator<NodeSpec> change);
 
-  /** Asynchronous version of {@link #update(String, UnaryOperator)}. */
+  /**
+   * Changes the spec of a node asynchronously. See {@link #update(String, UnaryOperator)} for the
+   * details and the possible failures.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param change a function that returns the new spec; it may be called more than once, so it must
+   *     depend only on its argument and must not make a blocking call to the swarm
+   * @return a stage that completes with the updated node
+   */
   CompletionStage<Node> updateAsync(String node, UnaryOperator<NodeSpec> change);
 
   /**
-   * Replaces the spec of a node, if the node still has the version that the caller has read.
+   * Replaces the spec of a node, provided that the node has not changed since the caller read it.
    *
-   * @param version {@code node.meta().version()} of what was read
+   * @param node the id, host name or unique id prefix of the node
+   * @param version the value of {@code meta().version()} in the node that the caller has read
+   * @param spec the new spec
+   * @return the updated node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @throws io.swarm4j.model.ConflictException if the node has changed since the caller read it, or
+   *     if its role cannot be changed
    */
   Node update(String node, long version, NodeSpec spec);
 
-  /** Asynchronous version of {@link #update(String, long, NodeSpec)}. */
+  /**
+   * Replaces the spec of a node asynchronously, provided that the node has not changed. See {@link
+   * #update(String, long, NodeSpec)} for the details and the possible failures.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param version the value of {@code meta().version()} in the node that the caller has read
+   * @param spec the new spec
+   * @return a stage that completes with the updated node
+   */
   CompletionStage<Node> updateAsync(String node, long version, NodeSpec spec);
 
-  /** Sets whether a node runs tasks. */
+  /**
+   * Sets whether a node accepts new tasks, only keeps its current tasks, or is drained.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param availability the new availability
+   * @return the updated node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   default Node availability(String node, Availability availability) {
     return update(node, spec -> spec.withAvailability(availability));
   }
 
   /**
-   * Has all tasks leave a node: each gets a successor on another node first, as the {@link
-   * io.swarm4j.model.MovePolicy} of its service says. To take the drain back, make the node active
-   * again; tasks that have left do not return.
+   * Starts moving all tasks off a node, without waiting for them to leave. Each task first gets a
+   * replacement on another node, as the {@link io.swarm4j.model.MovePolicy} of its service
+   * specifies.
    *
-   * @param within when the tasks end that are still there, with or without a successor; it is kept
-   *     in the node's label {@code swarm4j.drain.timeout}. Zero ends all tasks at once.
+   * <p>Use {@link #awaitDrained} to wait for the end of the drain. To cancel the drain, make the
+   * node active again. Tasks that have already left do not return.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param within the time after which the remaining tasks are stopped, with or without a
+   *     replacement; zero stops all tasks immediately. The value is stored in the node's label
+   *     {@code swarm4j.drain.timeout}.
+   * @return the updated node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @throws io.swarm4j.model.InvalidSpecException if the time is negative or longer than 10,000
+   *     days
    */
   default Node drain(String node, Duration within) {
     return update(node, drained(within));
   }
 
-  /** Asynchronous version of {@link #drain}. */
+  /**
+   * Starts moving all tasks off a node asynchronously. See {@link #drain} for the details and the
+   * possible failures.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param within the time after which the remaining tasks are stopped, with or without a
+   *     replacement; zero stops all tasks immediately. The value is stored in the node's label
+   *     {@code swarm4j.drain.timeout}.
+   * @return a stage that completes with the updated node
+   */
   default CompletionStage<Node> drainAsync(String node, Duration within) {
     return updateAsync(node, drained(within));
   }
@@ -75,7 +158,13 @@ public interface Nodes {
         spec.withLabels(Drain.addedTo(spec.labels(), within)).withAvailability(Availability.DRAIN);
   }
 
-  /** How far the drain of a node is; empty if the node is not drained. */
+  /**
+   * Returns the progress of the drain of a node.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @return the progress, or empty if the node is not drained
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   default Optional<DrainProgress> drainProgress(String node) {
     throw new UnsupportedOperationException("drainProgress");
   }
@@ -83,86 +172,162 @@ public interface Nodes {
   /**
    * Waits until all tasks have left a drained node.
    *
-   * @return whether they did; false also if the drain was taken back
+   * @param node the id, host name or unique id prefix of the node
+   * @param timeout how long to wait
+   * @return true if all tasks have left, or false if the timeout has expired, the drain was
+   *     cancelled, or the node was never drained
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
    */
   @CheckReturnValue
   default boolean awaitDrained(String node, Duration timeout) {
     throw new UnsupportedOperationException("awaitDrained");
   }
 
-  /** Asynchronous version of {@link #awaitDrained}. */
+  /**
+   * Waits asynchronously until all tasks have left a drained node. See {@link #awaitDrained} for
+   * the details and the possible failures.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param timeout how long to wait
+   * @return a stage that completes with true if all tasks have left, or false if the timeout has
+   *     expired, the drain was cancelled, or the node was never drained
+   */
   @CheckReturnValue
   default CompletionStage<Boolean> awaitDrainedAsync(String node, Duration timeout) {
     throw new UnsupportedOperationException("awaitDrainedAsync");
   }
 
   /**
-   * Shows which tasks a change of a node's availability or labels would move, and changes nothing.
+   * Predicts which tasks would move if the availability or labels of a node changed. This method
+   * changes nothing.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the changed spec would be refused
+   * @param node the id, host name or unique id prefix of the node
+   * @param change a function that returns the new spec of the node
+   * @return the plan, which you can pass to {@link #apply}
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @throws io.swarm4j.model.InvalidSpecException if the swarm would reject the changed spec
    */
   default MovePlan plan(String node, UnaryOperator<NodeSpec> change) {
     throw new UnsupportedOperationException("plan");
   }
 
-  /** Shows what {@link #drain} would do, and changes nothing. */
+  /**
+   * Predicts which tasks {@link #drain} would move. This method changes nothing.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param within the time after which the remaining tasks would be stopped
+   * @return the plan, which you can pass to {@link #apply}
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   default MovePlan planDrain(String node, Duration within) {
     return plan(node, drained(within));
   }
 
   /**
-   * Changes a node as planned.
+   * Changes a node as a plan describes, provided that the node has not changed since the plan was
+   * created.
    *
-   * @throws io.swarm4j.model.ConflictException if the node has changed since
+   * @param plan a plan from {@link #plan} or {@link #planDrain}
+   * @return the updated node
+   * @throws io.swarm4j.model.ConflictException if the node has changed since the plan was created
+   * @throws IllegalArgumentException if the plan is that of a rebalancing, which {@link
+   *     Rebalance#apply} applies
    */
   default Node apply(MovePlan plan) {
     return update(plan.requireNode().toString(), plan.version(), plan.requireSpec());
   }
 
-  /** Asynchronous version of {@link #apply}. */
+  /**
+   * Changes a node asynchronously as a plan describes. See {@link #apply} for the details and the
+   * possible failures.
+   *
+   * @param plan a plan from {@link #plan} or {@link #planDrain}
+   * @return a stage that completes with the updated node
+   */
   default CompletionStage<Node> applyAsync(MovePlan plan) {
     return updateAsync(plan.requireNode().toString(), plan.version(), plan.requireSpec());
   }
 
   /**
-   * Removes a node from the swarm.
+   * Removes a worker node from the swarm. If the node runs in this JVM, it is also stopped.
    *
-   * @param force whether to remove it even if it is ready; a node of this JVM then stops. With
-   *     force, the successors of its fenced tasks do not wait for their leases
+   * @param node the id, host name or unique id prefix of the node
+   * @param force whether to remove the node even if it is ready; with force, the replacements of
+   *     the node's fenced tasks also start without waiting for the old tasks' leases to expire
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   * @throws io.swarm4j.model.ConflictException if the node is a manager, or if it is ready and
+   *     {@code force} is false
    */
   void remove(String node, boolean force);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes a worker node from the swarm asynchronously. See {@link #remove} for the details and
+   * the possible failures.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @param force whether to remove the node even if it is ready; with force, the replacements of
+   *     the node's fenced tasks also start without waiting for the old tasks' leases to expire
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> removeAsync(String node, boolean force);
 
-  /** One node. */
+  /**
+   * Returns a node by its id or host name.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @return the node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   Node get(String node);
 
   /**
-   * The named volumes that a node keeps for its tasks. One that a task has cannot be removed; nodes
-   * with a container engine leave volumes to that. {@link Swarm#volumes} has those of all nodes.
+   * Returns access to the named volumes that one node stores for its tasks. A volume that a task
+   * uses cannot be removed. A node that runs a container engine lists no volumes here, because the
+   * engine manages them. Use {@link Swarm#volumes} to list the volumes of all nodes.
    *
+   * @param node the id, host name or unique id prefix of the node
+   * @return the volumes of the node
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
    * @throws io.swarm4j.model.UnavailableException if the node runs in another process
    */
   default Volumes volumes(String node) {
     throw new UnsupportedOperationException("volumes");
   }
 
-  /** What a node should do, what it does, why the two differ, and what the swarm does about it. */
+  /**
+   * Explains the status of a node. The report gives the node's desired state, its actual state, why
+   * they differ, and what the swarm is doing about the difference.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @return the status report
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   default NodeAccount explain(String node) {
     throw new UnsupportedOperationException("explain");
   }
 
   /**
-   * Explains a node by a state that the caller has, such as {@link Swarm#knownView()}; never waits.
+   * Explains the status of a node from a snapshot that the caller supplies. This method never
+   * blocks, so it also works while the swarm has no leader.
+   *
+   * @param node the node
+   * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
+   * @return the status report
    */
   default NodeAccount explain(Node node, View state) {
     return explain(node.id().toString());
   }
 
-  /** All nodes, by host name. */
+  /** {@return all nodes, sorted by host name} */
   List<Node> list();
 
-  /** The tasks of a node, newest first. */
+  /**
+   * Returns the tasks that are assigned to a node, including ended tasks that the swarm still
+   * keeps.
+   *
+   * @param node the id, host name or unique id prefix of the node
+   * @return the tasks, newest first
+   * @throws io.swarm4j.model.NotFoundException if there is no such node
+   */
   List<Task> tasks(String node);
 }

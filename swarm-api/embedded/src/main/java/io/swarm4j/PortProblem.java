@@ -4,23 +4,31 @@ import java.net.InetSocketAddress;
 
 /**
  * A published port that should be open but is not, for example because another program uses it. The
- * swarm tries again every second.
+ * swarm retries opening the port every second.
  *
- * @param service name of the service
- * @param node host name of the node with this address; empty if no node has it
- * @param address where the port should be open
- * @param cause the message of the operating system
- * @param scope the scope of the service; empty for the default scope
+ * @param service the name of the service
+ * @param node the host name of the node that has the address, or an empty string if no node has it
+ * @param address the address at which the port should be open
+ * @param cause the error message of the operating system
+ * @param scope the name of the service's scope, or an empty string for the default scope
  */
 public record PortProblem(
     String service, String node, InetSocketAddress address, String cause, String scope) {
 
-  /** Of a service of the default scope. */
+  /**
+   * Creates a port problem for a service in the default scope.
+   *
+   * @param service the name of the service
+   * @param node the host name of the node that has the address, or an empty string if no node has
+   *     it
+   * @param address the address at which the port should be open
+   * @param cause the error message of the operating system
+   */
   public PortProblem(String service, String node, InetSocketAddress address, String cause) {
     this(service, node, address, cause, "");
   }
 
-  /** One line for people. */
+  /** Returns a one-line description for users that names the service, the address and the cause. */
   @Override
   public String toString() {
     return "service "

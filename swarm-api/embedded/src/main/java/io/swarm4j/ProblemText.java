@@ -13,14 +13,20 @@ final class ProblemText {
 
   private ProblemText() {}
 
-  /** {@code web: what is; web.3 is waiting: why}. */
+  /**
+   * Joins the name of a service, its status and its problems into one line, such as {@code web:
+   * STATUS; web.3 is waiting: REASON}.
+   */
   static String of(String service, String what, List<Problem> problems) {
     List<String> parts = new ArrayList<>(List.of(service.isEmpty() ? what : service + ": " + what));
     parts.addAll(problems(problems));
     return String.join("; ", parts);
   }
 
-  /** {@code web.3 is waiting: why}, with tasks together that have the same problem. */
+  /**
+   * Formats each problem as a phrase such as {@code web.3 is waiting: REASON}. Tasks that have the
+   * same problem share one phrase, and problems beyond {@link #MAX_PROBLEMS} are only counted.
+   */
   static List<String> problems(List<Problem> problems) {
     Map<List<Object>, List<Problem>> alike = new LinkedHashMap<>();
     for (Problem problem : problems) {
@@ -37,7 +43,7 @@ final class ProblemText {
     return parts;
   }
 
-  /** {@code web.3 is waiting: why}. */
+  /** Formats one problem as a phrase such as {@code web.3 is waiting: REASON}. */
   static String of(Problem problem) {
     return sentence(List.of(problem));
   }
@@ -55,7 +61,10 @@ final class ProblemText {
         + (first.text().isEmpty() ? "" : ": " + first.text());
   }
 
-  /** The service that has the problems, as far as their names tell. */
+  /**
+   * Derives the name of the service from the task name in the first problem, or returns an empty
+   * string if there are no problems.
+   */
   static String serviceOf(List<Problem> problems) {
     if (problems.isEmpty()) {
       return "";

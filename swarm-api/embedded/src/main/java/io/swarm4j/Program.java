@@ -14,19 +14,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An image whose tasks are processes of a program that was not written for a swarm. It needs the
- * artifact {@code swarm-programs}.
+ * An image whose tasks are operating system processes that run an ordinary, unmodified program.
+ * Using programs requires the artifact {@code swarm-programs}.
  *
  * <pre>{@code
  * Swarm.builder()
- *     .image("shop/orders:1", Program.jar(Path.of("orders.jar")))
- *     .image("shop/gateway:1", Program.main(Gateway.class))
+ *     .image("shop/orders:1", Program.jar(Path.of("orders.jar")).withPorts(8080))
+ *     .image("shop/gateway:1", Program.main("com.example.Gateway"))
  *     .image("redis:7", Program.command("redis-server", "--bind", "${address}"));
  * }</pre>
  *
- * <p>A Java program runs in a JVM of its own, in which a Java agent gives it the network of a
- * container: it binds the wildcard address, and calls services by name. All programs end with this
- * JVM. Immutable.
+ * <p>A Java program runs in its own JVM, in which a Java agent gives it the network of a container.
+ * The program can therefore bind the wildcard address and call other services by name. All programs
+ * are stopped when this JVM exits.
+ *
+ * <p>Instances are immutable. See {@code docs/programs.md} in the manual.
  */
 public final class Program {
   private static final int HIGHEST_PORT = 65_535;
@@ -37,18 +39,36 @@ public final class Program {
     this.spec = spec;
   }
 
-  /** An executable jar, as {@code java -jar} runs it. It has to exist when a task starts. */
+  /**
+   * Returns a program that runs an executable jar, as {@code java -jar} does.
+   *
+   * @param jar the path of the jar, which does not need to exist until a task starts
+   * @return the program
+   */
   public static Program jar(Path jar) {
     return new Program(ProgramSpec.of(Kind.JAR, List.of(jar.toAbsolutePath().toString()), null));
   }
 
-  /** The {@code main} method of a class, on the class path that the class was loaded from. */
+  /**
+   * Returns a program that runs the {@code main} method of a class, with the class path from which
+   * the class was loaded.
+   *
+   * @param mainClass the class that has the {@code main} method
+   * @return the program
+   */
   public static Program main(Class<?> mainClass) {
     return new Program(
         ProgramSpec.of(Kind.MAIN, List.of(mainClass.getName()), mainClass.getClassLoader()));
   }
 
-  /** The {@code main} method of a class, on the class path of the calling thread. */
+  /**
+   * Returns a program that runs the {@code main} method of a class, with the class path of the
+   * calling thread's context class loader.
+   *
+   * @param mainClass the fully qualified name of the class
+   * @return the program
+   * @throws io.swarm4j.model.InvalidSpecException if the name is malformed
+   */
   public static Program main(String mainClass) {
     Check.of("Program")
         .that(mainClass.matches("[^\\s@-]\\S*"), "main", mainClass, "the full name of a class")
@@ -59,9 +79,16 @@ public final class Program {
   }
 
   /**
-   * Any other program, found on this JVM's {@code PATH} or by its path. It has no agent, so it has
-   * to be told where to listen: {@code ${address}} and {@code ${port}} in its arguments and
-   * variables are replaced by the task's address and first declared port.
+   * Returns a program that runs an arbitrary executable.
+   *
+   * <p>The executable has no Java agent to redirect its sockets, so it must be told where to
+   * listen. In its arguments and environment variables, <code>${address}</code> is replaced by the
+   * task's address, and <code>${port}</code> by the task's first declared port.
+   *
+   * @param command the executable, either as a path or as a name on this JVM's {@code PATH},
+   *     followed by its arguments
+   * @return the program
+   * @throws io.swarm4j.model.InvalidSpecException if the command is empty
    */
   public static Program command(String... command) {
     Check.of("Program")
@@ -74,17 +101,32 @@ public final class Program {
         .orThrow();
     String[] words = command.clone();
     if (words[0].contains("/") && !words[0].contains("${")) {
-      words[0] = Path.of(words[0]).toAbsolutePath().toString(); // a task starts in another folder
+      // A relative path would not work, because tasks start in a different working directory.
+      words[0] = Path.of(words[0]).toAbsolutePath().toString();
     }
     return new Program(ProgramSpec.of(Kind.COMMAND, List.of(words), null));
   }
 
-  /** With the arguments for services that give none. */
+  /**
+   * Returns a copy of this program with default arguments, which apply to services that specify no
+   * arguments.
+   *
+   * @param args the default arguments
+   * @return the modified copy
+   */
   public Program withArgs(String... args) {
     return new Program(spec.withArgs(List.of(args)));
   }
 
-  /** With one more variable, for services that do not set it. */
+  /**
+   * Returns a copy of this program with an additional environment variable. A service can override
+   * the variable.
+   *
+   * @param name the name of the variable
+   * @param value the value of the variable
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if the name is empty or contains an equals sign
+   */
   public Program withEnv(String name, String value) {
     Check.of("Program").that(name.matches("[^=\0]+"), "env", name, "a name without '='").orThrow();
     Map<String, String> env = new TreeMap<>(spec.env());
@@ -92,7 +134,14 @@ public final class Program {
     return new Program(spec.withEnv(env));
   }
 
-  /** With the TCP ports that it listens on. A task is ready once it does. */
+  /**
+   * Returns a copy of this program that declares the TCP ports on which it listens. A task is ready
+   * only when it listens on these ports. By default no ports are declared.
+   *
+   * @param ports the TCP ports
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if a port is not within 1 to 65535
+   */
   public Program withPorts(int... ports) {
     Check check = Check.of("Program");
     for (int port : ports) {
@@ -103,11 +152,18 @@ public final class Program {
   }
 
   /**
-   * With one more command of the image, such as {@code pg_isready}. Health checks, {@code exec} and
-   * shells find it first on the task's {@code PATH}, and a service whose command begins with it
-   * runs it in place of this program. A Java program has the network of the task there, too.
+   * Returns a copy of this program whose image contains an additional command, such as {@code
+   * pg_isready}.
    *
-   * @param name a plain name, or the absolute path that it has in the image
+   * <p>Health checks, {@code exec} and shells find the command first on the task's {@code PATH}. A
+   * service whose command begins with this name runs the additional command instead of this
+   * program. If the additional command is a Java program, it also uses the network of the task.
+   *
+   * @param name a plain command name, or the absolute path that the command has in the image
+   * @param command the program to run under that name
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if the name is malformed, or if {@code command}
+   *     has additional commands itself
    */
   public Program withCommand(String name, Program command) {
     Check.of("Program")
@@ -123,20 +179,38 @@ public final class Program {
     return new Program(spec.withCommands(commands));
   }
 
-  /** With the signal that asks it to end, for services that name none; by default SIGTERM. */
+  /**
+   * Returns a copy of this program with a different stop signal, which applies to services that
+   * specify none. The default is {@code SIGTERM}.
+   *
+   * @param signal the name of the signal that asks the program to exit, such as {@code SIGINT}
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if the signal is invalid
+   */
   public Program withStopSignal(String signal) {
-    ContainerSpec.of("program").withStopSignal(signal); // refuses what is no signal
+    ContainerSpec.of("program").withStopSignal(signal); // This call only validates the signal.
     return new Program(spec.withStopSignal(signal));
   }
 
-  /** With options for its JVM, such as {@code -Xmx256m}. For Java programs only. */
+  /**
+   * Returns a copy of this Java program with options for its JVM.
+   *
+   * @param options the JVM options, such as {@code -Xmx256m}
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if this program was created by {@link #command}
+   */
   public Program withJvmOptions(String... options) {
     requireJava("jvmOptions", List.of(options));
     return new Program(spec.withJvmOptions(List.of(options)));
   }
 
   /**
-   * With the JDK that runs it, 17 or later; by default that of this JVM. For Java programs only.
+   * Returns a copy of this Java program that runs on a different JDK. By default, the JDK of this
+   * JVM is used.
+   *
+   * @param home the home directory of a JDK of version 17 or later
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if this program was created by {@link #command}
    */
   public Program withJavaHome(Path home) {
     requireJava("javaHome", home);
@@ -144,8 +218,13 @@ public final class Program {
   }
 
   /**
-   * With a class path of its own: jars, folders of classes, and {@code FOLDER/*} for all jars of a
-   * folder. For {@link #main} only.
+   * Returns a copy of this program with its own class path, instead of the class path of this JVM.
+   *
+   * @param entries jars, directories of classes, or <code>DIRECTORY/*</code> for all jars in a
+   *     directory
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if there are no entries, or if this program was
+   *     not created by {@link #main(String)} or {@link #main(Class)}
    */
   public Program withClassPath(Path... entries) {
     Check.of("Program")
@@ -157,8 +236,12 @@ public final class Program {
   }
 
   /**
-   * Whether names that the swarm does not know go to the machine's resolver. By default they are
-   * unknown, so that a test does not call a real system by mistake. For Java programs only.
+   * Returns a copy of this Java program that may or may not resolve host names outside the swarm.
+   * By default such names do not resolve, so that a test cannot call a real system by mistake.
+   *
+   * @param resolved whether names that the swarm does not know are passed to the machine's resolver
+   * @return the modified copy
+   * @throws io.swarm4j.model.InvalidSpecException if this program was created by {@link #command}
    */
   public Program withExternalNames(boolean resolved) {
     requireJava("externalNames", resolved);
@@ -172,9 +255,10 @@ public final class Program {
   }
 
   /**
-   * What the runtime is to start.
+   * Returns the internal description from which the runtime starts the program.
    *
-   * @deprecated only for other parts of this library
+   * @return the internal description
+   * @deprecated This method is intended only for other packages of this library.
    * @hidden
    */
   @Deprecated(since = "0.4.0")
@@ -192,7 +276,9 @@ public final class Program {
     return spec.hashCode();
   }
 
-  /** Without arguments and variables. */
+  /**
+   * Returns a description that names the program but omits its arguments and environment variables.
+   */
   @Override
   public String toString() {
     return "Program[" + spec.words().get(0) + "]";

@@ -5,24 +5,33 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a rebalancing would do now.
+ * A prediction of what a rebalancing would do, as {@link Rebalance#plan} returns it.
  *
- * @param revision the state of the swarm that it was made from
- * @param moves which tasks would move, by service; their times are not known
- * @param nodes the nodes whose number of tasks would change, by name
+ * @param revision the revision of the swarm's state from which the plan was computed
+ * @param moves the tasks that would move, grouped by service; the times of the moves are not
+ *     predicted
+ * @param nodes the nodes whose number of tasks would change, sorted by name
  */
 public record RebalancePlan(long revision, MovePlan moves, List<NodeTasks> nodes) {
 
+  /**
+   * Creates a plan with an immutable copy of the nodes.
+   *
+   * @param revision the revision of the swarm's state from which the plan was computed
+   * @param moves the tasks that would move, grouped by service; the times of the moves are not
+   *     predicted
+   * @param nodes the nodes whose number of tasks would change, sorted by name
+   */
   public RebalancePlan {
     nodes = List.copyOf(nodes);
   }
 
   /**
-   * The tasks of a node.
+   * The number of tasks on one node before and after a rebalancing.
    *
-   * @param node its host name
-   * @param before how many it runs now
-   * @param after how many it would run afterwards
+   * @param node the host name of the node
+   * @param before the number of tasks that the node runs now
+   * @param after the number of tasks that the node would run after the rebalancing
    */
   public record NodeTasks(String node, int before, int after) {
     @Override
@@ -31,12 +40,12 @@ public record RebalancePlan(long revision, MovePlan moves, List<NodeTasks> nodes
     }
   }
 
-  /** Whether no task would move. */
+  /** {@return whether the rebalancing would move no task} */
   public boolean isEmpty() {
     return moves.services().isEmpty();
   }
 
-  /** Sentences for users, a line each. */
+  /** Returns a description for users, with one line for each affected node and service. */
   @Override
   public String toString() {
     return isEmpty()

@@ -5,20 +5,30 @@ import io.swarm4j.time.Loop;
 import io.swarm4j.time.Time;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the runtime of a node. */
+/**
+ * Creates the runtime of a node, which is the component that runs the node's tasks as containers,
+ * processes or Java code. Pass a factory to {@link Swarm.Builder#runtime(RuntimeFactory)} or {@link
+ * Swarm.Builder#addRuntime}. See {@code docs/extending.md} in the manual.
+ */
 @FunctionalInterface
 public interface RuntimeFactory {
 
   /**
-   * Creates the runtime. It is closed with the swarm or with its node.
+   * Creates the runtime for one node. The swarm closes the runtime when the node or the swarm is
+   * closed.
    *
-   * @param node the node
+   * @param node the name, role and labels of the node
    * @param time the swarm's source of time and threads
-   * @param loop the loop on which the node's agent runs
+   * @param loop the event loop on which the node's agent runs
+   * @return the new runtime
    */
   Runtime create(NodeOptions node, Time time, Loop loop);
 
-  /** The data plane that comes with the runtime; null to use that of the swarm. */
+  /**
+   * Returns the data plane that the runtime supplies to carry the network traffic of its tasks.
+   *
+   * @return the data plane, or null (the default) to use the swarm's own data plane
+   */
   default @Nullable NodeNetwork network() {
     return null;
   }

@@ -29,20 +29,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The controller of the {@link Autoscaler}. What it has observed is only in memory, so a new leader
- * begins the calm period anew.
+ * Implements the {@link Autoscaler} as a controller of the policy records. The controller samples
+ * the load of each service periodically and keeps its observations only in memory, so a new leader
+ * starts the calm period again before it scales down.
  */
 final class ScalingController implements Controller {
   private static final Logger LOG = LoggerFactory.getLogger(ScalingController.class);
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  /** After a longer pause, as between two leaderships, the earlier observations are void. */
+  /**
+   * The longest gap between two samples for which earlier observations remain valid. A longer gap
+   * occurs, for example, between two leadership terms.
+   */
   private static final Duration MAX_PAUSE = INTERVAL.multipliedBy(4);
 
-  /** A load this close to the target changes nothing. */
+  /**
+   * The relative deviation of the load from the target up to which the replica count is not
+   * changed.
+   */
   private static final double TOLERANCE = 0.1;
 
-  /** Less than this part of a task is an error of measurement, and no reason for another. */
+  /**
+   * The fraction of a task that is treated as measurement error, so that it does not cause another
+   * replica to be added.
+   */
   private static final double NOISE = 0.05;
 
   private final Swarm swarm;
@@ -70,7 +80,7 @@ final class ScalingController implements Controller {
     Services services = (scope == null ? swarm : swarm.scopes().open(scope)).services();
     Service service = tx.service(name.substring(slash + 1)).orElse(null);
     if (service == null) {
-      return; // it may be deployed after its policy
+      return; // The service may be deployed after its policy.
     }
     if (!(service.spec().mode() instanceof ServiceMode.Replicated mode)) {
       throw new ConflictException(
@@ -99,11 +109,13 @@ final class ScalingController implements Controller {
     }
   }
 
-  /** Null if nothing shall change. */
+  /**
+   * Returns the new replica count with the reason for it, or null if the count should not change.
+   */
   private static @Nullable Decision decide(
       Policy policy, Service service, int replicas, Services services, Observation seen) {
     if (replicas == 0) {
-      return null; // its owner has stopped it
+      return null; // The owner has stopped the service on purpose.
     }
     int bounded = bounded(policy, replicas);
     if (bounded < replicas) {
@@ -147,7 +159,10 @@ final class ScalingController implements Controller {
     return service.hold() != null || latest == Outcome.UNDER_WAY || latest == Outcome.PAUSED;
   }
 
-  /** The most replicas up to {@code wanted} that quotas and other rules of admission allow. */
+  /**
+   * Returns the highest replica count up to {@code wanted} that quotas and admission hooks allow.
+   * The count is found by a binary search over plans.
+   */
   private static int admitted(
       Services services, Service service, int present, int wanted, Observation seen) {
     int fits = Math.min(present, wanted);
@@ -168,11 +183,17 @@ final class ScalingController implements Controller {
     return fits;
   }
 
-  /** What was seen of one service without a pause. Calls of two leaderships can overlap. */
+  /**
+   * The load samples of one service since the last long gap. The methods are synchronized because
+   * controller calls from two leadership terms can overlap.
+   */
   private static final class Observation {
     private final ServiceId service;
 
-    /** Falling in replicas and rising in time: the first is the highest of the calm period. */
+    /**
+     * The peaks of the wanted replica count, ordered by increasing time and decreasing count. The
+     * first element is therefore the maximum of the calm period.
+     */
     private final ArrayDeque<Wanted> peaks = new ArrayDeque<>();
 
     private Map<TaskId, Usage> earlier = Map.of();
@@ -193,8 +214,9 @@ final class ScalingController implements Controller {
     }
 
     /**
-     * The load of the ready tasks; empty if data is missing. The CPU time of one that has just
-     * become ready does not count, because its start is no load.
+     * Records a sample and returns the total load of the ready tasks, or empty if data is missing.
+     * The CPU time of a task that has just become ready is ignored, because startup work is not
+     * load.
      */
     synchronized OptionalDouble load(Metric metric, List<Task> tasks, UsageReport report) {
       Map<TaskId, Usage> before = earlier;
@@ -226,17 +248,21 @@ final class ScalingController implements Controller {
           : OptionalDouble.of((double) nanos / span.toNanos());
     }
 
-    /** Whether all these tasks were ready at the last sample. */
+    /** Checks whether all the given tasks were ready at the previous sample. */
     synchronized boolean knows(List<Task> tasks) {
       return tasks.stream().allMatch(task -> earlier.containsKey(task.id()));
     }
 
-    /** The calm period begins anew. */
+    /** Restarts the calm period, which must pass before the service is scaled down. */
     synchronized void interrupt(Instant now) {
       unbrokenSince = now;
     }
 
-    /** Notes what is wanted now, and returns the most of the calm period. */
+    /**
+     * Records the replica count that is wanted now, and returns the highest count that was wanted
+     * during the calm period. Returns {@link Integer#MAX_VALUE} until a whole calm period has been
+     * observed, which prevents scaling down.
+     */
     synchronized int mostWanted(Instant now, int replicas, Policy policy) {
       peaks.removeIf(
           peak ->

@@ -8,74 +8,141 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The scopes of a swarm, one for each tenant. Thread-safe.
+ * Creates and manages scopes, which separate the tenants of a swarm. Obtain an instance from {@link
+ * Swarm#scopes()}.
  *
- * <p>The {@link Swarm} of a scope has the usual API, confined: it lists, finds, watches and changes
- * only what belongs to the scope. Nodes and the swarm's settings are closed to it. Once the scope
- * is removed, its calls fail with a {@link io.swarm4j.model.NotFoundException}, also if another
- * scope takes the name. It needs no closing.
+ * <pre>{@code
+ * Swarm acme = swarm.scopes().create("acme", ScopeQuota.NONE.withCpus(4));
+ * acme.services().apply(ServiceSpec.of("web", "nginx"));
+ * }</pre>
+ *
+ * <p>The {@link Swarm} of a scope has the usual API, but it lists, finds, watches and changes only
+ * the objects of that scope. It has no access to the nodes or to the swarm's settings, and it does
+ * not need to be closed. After the scope has been removed, its calls fail with a {@link
+ * io.swarm4j.model.NotFoundException}, even if a new scope has the same name.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/scopes.md} in the manual.
  */
 public interface Scopes {
 
   /**
-   * Creates a scope, and returns its API.
+   * Creates a scope.
    *
-   * @param name 1 to 32 lower-case letters, digits or {@code -}
-   * @throws io.swarm4j.model.ConflictException if the name is taken, or a node has a version
-   *     without scopes
+   * @param name the name of the scope, which consists of 1 to 32 lower-case letters, digits or
+   *     hyphens
+   * @param quota the limits of the scope, or {@link ScopeQuota#NONE} for no limits
+   * @return the API that is confined to the new scope
+   * @throws io.swarm4j.model.InvalidSpecException if the name is invalid
+   * @throws io.swarm4j.model.ConflictException if the name is taken, or if a node runs a version
+   *     that does not support scopes
    */
   Swarm create(String name, ScopeQuota quota);
 
-  /** Asynchronous version of {@link #create}. */
+  /**
+   * Creates a scope asynchronously. See {@link #create} for the details and the possible failures.
+   *
+   * @param name the name of the scope, which consists of 1 to 32 lower-case letters, digits or
+   *     hyphens
+   * @param quota the limits of the scope, or {@link ScopeQuota#NONE} for no limits
+   * @return a stage that completes with the API that is confined to the new scope
+   */
   CompletionStage<Swarm> createAsync(String name, ScopeQuota quota);
 
   /**
-   * The API of a scope that exists.
+   * Returns the API of an existing scope.
    *
-   * @param name empty for the default scope: the operator's API, with a view and watches that leave
-   *     out what tenants have
-   * @throws io.swarm4j.model.NotFoundException if there is none
+   * @param name the name of the scope; an empty string returns the operator's API with a view and
+   *     watches that are limited to the default scope
+   * @return the API that is confined to the scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
    */
   Swarm open(String name);
 
-  /** The same by id, which never means a later scope of the same name. */
+  /**
+   * Returns the API of the existing scope that has the given id. Unlike a name, an id never refers
+   * to a scope that was created later.
+   *
+   * @param id the id of the scope
+   * @return the API that is confined to the scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
+   */
   Swarm open(ScopeId id);
 
   /**
-   * One scope, also while it is being removed.
+   * Returns the stored description of a scope, even if the scope is being removed.
    *
-   * @throws io.swarm4j.model.NotFoundException if there is none
+   * @param name the name of the scope
+   * @return the scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope
    */
   Scope get(String name);
 
-  /** All scopes by name, those that are being removed included. */
+  /** {@return all named scopes, sorted by name, including those that are being removed} */
   List<Scope> list();
 
-  /** Replaces the quota of a scope. What exceeds the new one keeps running. */
+  /**
+   * Replaces the quota of a scope. Tasks that exceed the new quota keep running.
+   *
+   * @param name the name of the scope
+   * @param quota the new quota
+   * @return the updated scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
+   */
   Scope update(String name, ScopeQuota quota);
 
-  /** Asynchronous version of {@link #update}. */
+  /**
+   * Replaces the quota of a scope asynchronously. See {@link #update} for the details and the
+   * possible failures.
+   *
+   * @param name the name of the scope
+   * @param quota the new quota
+   * @return a stage that completes with the updated scope
+   */
   CompletionStage<Scope> updateAsync(String name, ScopeQuota quota);
 
   /**
-   * Removes a scope with everything that it has. It is closed when this returns. Its tasks then
-   * stop as usual, and its name is free once they have: {@code swarm.await(view ->
-   * view.scopeNamed(name) == null, limit)}. The data of its volumes stays on the nodes.
+   * Removes a scope and all its objects. The data of the scope's volumes stays on the nodes; use
+   * {@link #removeWithData} to delete it.
+   *
+   * <p>When this method returns, the scope's API rejects all calls. The scope's tasks then stop
+   * gracefully, and its name becomes free when they have stopped. To wait for that, call {@code
+   * swarm.await(view -> view.scopeNamed(name) == null, timeout)}.
+   *
+   * @param name the name of the scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope
    */
   void remove(String name);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes a scope and all its objects asynchronously. See {@link #remove} for the details and the
+   * possible failures.
+   *
+   * @param name the name of the scope
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> removeAsync(String name);
 
   /**
-   * The same as {@link #remove}, and all nodes delete the data of its volumes; one that is down
-   * does so when it returns.
+   * Removes a scope as {@link #remove} does, and also deletes the data of its volumes on all nodes.
+   * A node that is down deletes the data when it returns.
+   *
+   * @param name the name of the scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope
    */
   default void removeWithData(String name) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 
-  /** Replaces the policy of a scope; that of all scopes is part of the swarm's spec. */
+  /**
+   * Replaces the policy of a scope, which restricts the ports, images and nodes that the scope may
+   * use. The default policy for all scopes is part of the swarm's {@link
+   * io.swarm4j.model.ClusterSpec}.
+   *
+   * @param name the name of the scope
+   * @param policy the new policy
+   * @return the updated scope
+   * @throws io.swarm4j.model.NotFoundException if there is no such scope, or if it is being removed
+   */
   default Scope setPolicy(String name, ScopePolicy policy) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }

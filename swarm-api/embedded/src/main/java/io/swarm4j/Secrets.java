@@ -8,66 +8,142 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The secrets of a swarm, named by id, name, {@code name@version} or unique id prefix. Thread-safe.
+ * Creates, rotates and removes the secrets of a swarm. A secret is versioned data that tasks read
+ * as a file. Obtain an instance from {@link Swarm#secrets()}.
  *
- * <p>Returned secrets have their size and labels; their content is masked.
+ * <p>The secrets that these methods return show their size and labels, but their content is masked.
+ *
+ * <p>Methods identify a secret by its id, by its name (which means the latest version), by {@code
+ * name@version}, or by a unique prefix of its id. Implementations are thread-safe. See {@code
+ * docs/secrets.md} in the manual.
  */
 public interface Secrets {
 
-  /** Creates a secret; its name must be free. */
+  /**
+   * Creates the first version of a secret.
+   *
+   * @param spec the name, content and labels of the secret
+   * @return the stored secret
+   * @throws io.swarm4j.model.ConflictException if a secret with this name already exists
+   */
   Secret create(SecretSpec spec);
 
-  /** Asynchronous version of {@link #create}. */
+  /**
+   * Creates a secret asynchronously. See {@link #create} for the details and the possible failures.
+   *
+   * @param spec the name, content and labels of the secret
+   * @return a stage that completes with the stored secret
+   */
   CompletionStage<Secret> createAsync(SecretSpec spec);
 
   /**
-   * Adds a version to an existing secret. Tasks that start from now on get it, unless their
-   * reference selects a version.
+   * Adds a version to an existing secret. Tasks that start from now on receive the new version,
+   * unless their reference selects a specific version. To update all running tasks as well, use
+   * {@link #rotate}.
+   *
+   * @param spec the name of the existing secret, with the new content
+   * @return the new version of the secret
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
    */
   Secret addVersion(SecretSpec spec);
 
-  /** Asynchronous version of {@link #addVersion}. */
+  /**
+   * Adds a version to an existing secret asynchronously. See {@link #addVersion} for the details
+   * and the possible failures.
+   *
+   * @param spec the name of the existing secret, with the new content
+   * @return a stage that completes with the new version of the secret
+   */
   CompletionStage<Secret> addVersionAsync(SecretSpec spec);
 
   /**
-   * Replaces the labels of a secret, if it still has the version that the caller has read. Nothing
-   * else of a secret can change.
+   * Replaces the labels of a secret, provided that the secret has not changed since the caller read
+   * it. The labels are the only part of a stored secret that can change.
+   *
+   * @param secret the id, name or unique id prefix of the secret
+   * @param version the value of {@code meta().version()} in the secret that the caller has read
+   * @param labels the labels that replace all current labels
+   * @return the updated secret
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
+   * @throws io.swarm4j.model.ConflictException if the secret has changed since the caller read it
    */
   Secret updateLabels(String secret, long version, Map<String, String> labels);
 
-  /** Asynchronous version of {@link #updateLabels}. */
+  /**
+   * Replaces the labels of a secret asynchronously. See {@link #updateLabels} for the details and
+   * the possible failures.
+   *
+   * @param secret the id, name or unique id prefix of the secret
+   * @param version the value of {@code meta().version()} in the secret that the caller has read
+   * @param labels the labels that replace all current labels
+   * @return a stage that completes with the updated secret
+   */
   CompletionStage<Secret> updateLabelsAsync(
       String secret, long version, Map<String, String> labels);
 
   /**
-   * Adds a version and distributes it to all tasks that use the secret. Running tasks get it as
-   * their references say ({@code SIGNAL}, {@code HOT}); all others are replaced under their
-   * service's update policy. References that select an earlier version change to the new one.
+   * Adds a version to a secret, distributes it to all tasks that use the secret, and waits for
+   * their confirmation.
    *
-   * @param timeout how long to wait for confirmations
-   * @return which tasks have confirmed the new version in time, and which have not
+   * <p>A running task receives the new file in place if its reference has the change policy {@code
+   * HOT} or {@code SIGNAL}. All other tasks are replaced under the update policy of their service.
+   * References that select an earlier version are changed to select the new version.
+   *
+   * @param spec the name of the existing secret, with the new content
+   * @param timeout how long to wait for the confirmations; the rotation continues after the timeout
+   * @return a report of which tasks have confirmed the new version in time and which have not
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
    */
   Rotation rotate(SecretSpec spec, Duration timeout);
 
-  /** Asynchronous version of {@link #rotate}. */
+  /**
+   * Adds a version to a secret and distributes it to the tasks asynchronously. See {@link #rotate}
+   * for the details and the possible failures.
+   *
+   * @param spec the name of the existing secret, with the new content
+   * @param timeout how long to wait for the confirmations; the rotation continues after the timeout
+   * @return a stage that completes with a report of which tasks have confirmed the new version in
+   *     time and which have not
+   */
   CompletionStage<Rotation> rotateAsync(SecretSpec spec, Duration timeout);
 
-  /** The names of the services that use any version of a secret. */
+  /**
+   * Returns the services that use any version of a secret.
+   *
+   * @param secret the id, name or unique id prefix of the secret
+   * @return the names of the services, in alphabetical order
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
+   */
   List<String> users(String secret);
 
   /**
-   * Removes a secret.
+   * Removes one version of a secret. A plain name means the latest version.
    *
-   * @throws io.swarm4j.model.ConflictException if services use it, with their names
+   * @param secret the id, name, {@code name@version} or unique id prefix of the secret
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
+   * @throws io.swarm4j.model.ConflictException if services use this version; the message names the
+   *     services
    */
   void remove(String secret);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes one version of a secret asynchronously. See {@link #remove} for the details and the
+   * possible failures.
+   *
+   * @param secret the id, name, {@code name@version} or unique id prefix of the secret
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> removeAsync(String secret);
 
-  /** One secret. */
+  /**
+   * Returns one version of a secret. A plain name means the latest version.
+   *
+   * @param secret the id, name, {@code name@version} or unique id prefix of the secret
+   * @return the secret
+   * @throws io.swarm4j.model.NotFoundException if there is no such secret
+   */
   Secret get(String secret);
 
-  /** All secrets, by name and version. */
+  /** {@return all versions of all secrets, sorted by name and then by version} */
   List<Secret> list();
 }
