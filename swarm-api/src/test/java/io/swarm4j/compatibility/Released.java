@@ -18,19 +18,27 @@ import java.util.zip.ZipInputStream;
  * @param version also the name of the folder
  */
 record Released(String version) {
-  static final Released LATEST = new Released("0.3.0");
+  static final Released LATEST = new Released("0.4.0");
 
   static List<Released> all() {
-    return List.of(new Released("0.1.0"), new Released("0.2.0"), LATEST);
+    return List.of(new Released("0.1.0"), new Released("0.2.0"), new Released("0.3.0"), LATEST);
   }
 
-  /** Those without scopes, volumes and records. */
+  /** Returns the releases that had no scopes, volumes or records yet. */
   static List<Released> beforeLevel3() {
     return all().subList(0, 2);
   }
 
   static List<Released> sinceLevel2() {
     return all().subList(1, all().size());
+  }
+
+  static List<Released> sinceLevel3() {
+    return all().subList(2, all().size());
+  }
+
+  static List<Released> sinceLevel4() {
+    return all().subList(3, all().size());
   }
 
   InputStream open(String name) {

@@ -25,11 +25,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Three members of 0.3.0 continue with their declared workers, tokens and client certificates. */
+/** Three members of a release continue with their workers, tokens and client certificates. */
 @Tag("slow")
 @Timeout(240)
 class ReleasedClusterTest {
@@ -49,9 +50,10 @@ class ReleasedClusterTest {
     members.parallelStream().forEach(SwarmNode::close);
   }
 
-  @Test
-  void theMembersContinueWithAllThatTheyHad() throws Exception {
-    expected = Released.expected(new Released("0.3.0").unpack("cluster", directory));
+  @ParameterizedTest
+  @MethodSource("io.swarm4j.compatibility.Released#sinceLevel3")
+  void theMembersContinueWithAllThatTheyHad(Released released) throws Exception {
+    expected = Released.expected(released.unpack("cluster", directory));
     for (String name : NAMES) {
       moveToFreePorts(directory.resolve(name));
       members.add(start(name));

@@ -31,10 +31,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scopes, records, request ids, owners, volumes and a held release open as 0.3.0 stored them. */
+/**
+ * Scopes, records, request ids, owners, volumes and a held release open as a release stored them.
+ */
+@ParameterizedClass
+@MethodSource("io.swarm4j.compatibility.Released#sinceLevel3")
 @Tag("slow")
 @Timeout(240)
 class ReleasedPlatformTest {
@@ -42,20 +49,23 @@ class ReleasedPlatformTest {
 
   private final Set<String> secretsRead = ConcurrentHashMap.newKeySet();
   private final AtomicInteger migrations = new AtomicInteger();
+  @Parameter Released released;
   private Properties expected;
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void aPlatformContinuesWithAllThatItHad(int managers, @TempDir Path directory)
       throws IOException {
-    expected = Released.expected(new Released("0.3.0").unpack("platform-" + managers, directory));
+    expected = Released.expected(released.unpack("platform-" + managers, directory));
     try (Swarm swarm = open(directory.resolve("swarm"), managers)) {
       assertScopesAreKept(swarm);
       assertRecordsAndRequestIdsAreKept(swarm.scopes().open("acme"));
       assertSlotsReturnToTheirVolumes(swarm);
       assertTheHeldReleaseContinues(swarm);
       assertOwnedObjectsGoWithTheirRecord(swarm);
-      assertThat(swarm.view().cluster().featureLevel()).as("0.3.0 can still read it").isEqualTo(3);
+      assertThat(swarm.view().cluster().featureLevel())
+          .as("the release can still read it")
+          .isEqualTo(released.featureLevel());
     }
   }
 

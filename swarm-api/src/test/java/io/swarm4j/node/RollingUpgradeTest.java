@@ -172,7 +172,7 @@ class RollingUpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0", "0.2.0", "0.1.0"})
+  @ValueSource(strings = {"0.4.0", "0.3.0", "0.2.0", "0.1.0"})
   void nothingIsLostOnTheWayToTodayAndBack(String version) throws Exception {
     assemble(version);
     Thread writer = new Thread(this::write, "writer");
