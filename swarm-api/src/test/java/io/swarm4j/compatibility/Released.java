@@ -2,6 +2,7 @@ package io.swarm4j.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.swarm4j.store.internal.TextChecksum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -76,7 +77,15 @@ record Released(String version) {
     return properties;
   }
 
-  /** A copy of a data directory. */
+  /**
+   * Reads a text file of a node for editing. Verifies the checksum line, if the release wrote one,
+   * and leaves that line out.
+   */
+  static String editableText(Path file) throws IOException {
+    return TextChecksum.verify(Files.readString(file));
+  }
+
+  /** Unpacks a stored data directory into the target, and returns the target. */
   Path unpack(String name, Path target) throws IOException {
     try (ZipInputStream in = new ZipInputStream(open(name + ".zip"))) {
       for (ZipEntry next = in.getNextEntry(); next != null; next = in.getNextEntry()) {

@@ -95,7 +95,7 @@ class ReleasedClusterTest {
   /** Each member has the port of the list, and the next one for Raft. */
   private void moveToFreePorts(Path member) throws IOException {
     for (String name : List.of("cluster.properties", "node.properties", "places.properties")) {
-      String text = Files.readString(member.resolve(name));
+      String text = Released.editableText(member.resolve(name));
       for (int i = 0; i < NAMES.size(); i++) {
         int port = Integer.parseInt(addresses.get(i).split(":")[1]);
         text = text.replace(":" + KEPT_PORTS.get(i), ":" + port);

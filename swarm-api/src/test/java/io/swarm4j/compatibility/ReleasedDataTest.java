@@ -136,7 +136,7 @@ class ReleasedDataTest {
   }
 
   private static void replace(Path file, String line, String with) throws IOException {
-    Files.writeString(file, Files.readString(file).replaceAll(line, with));
+    Files.writeString(file, Released.editableText(file).replaceAll(line, with));
   }
 
   private void assertHasEverything(SwarmNode manager) throws IOException {
