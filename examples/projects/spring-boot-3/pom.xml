@@ -31,23 +31,23 @@
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm4j-spring-boot-starter</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-jackson</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-micrometer</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <!-- the Engine API, which shares Netty with the web server -->
     <dependency>
       <groupId>io.swarm4j</groupId>
       <artifactId>swarm-engine</artifactId>
-      <version>0.4.0-SNAPSHOT</version>
+      <version>0.5.0-SNAPSHOT</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

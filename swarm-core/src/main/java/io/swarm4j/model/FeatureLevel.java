@@ -19,7 +19,7 @@ public final class FeatureLevel {
   public static final int FIRST = 1;
 
   /** The newest one that this version knows. */
-  public static final int LATEST = 4;
+  public static final int LATEST = 5;
 
   private FeatureLevel() {}
 
