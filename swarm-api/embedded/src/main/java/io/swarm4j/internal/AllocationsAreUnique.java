@@ -8,7 +8,10 @@ import io.swarm4j.store.State;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The invariant that each subnet, address and published port has one owner, which exists. */
+/**
+ * A simulator invariant which checks that every allocated subnet, address and published port has
+ * exactly one owner, and that the owner still exists.
+ */
 final class AllocationsAreUnique implements Invariant {
   private @Nullable AllocationAudit audit;
 

@@ -13,8 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that all artifacts of this library on the class path have the same version. Jars tell
- * their versions; folders of classes, as a build has them, tell none.
+ * Checks that all Swarm4J artifacts on the class path have the same version.
+ *
+ * <p>The version of an artifact is read from the {@code pom.properties} in its jar. Class
+ * directories, as used during a build, have no version and are ignored.
  */
 public final class ArtifactVersions {
   private static final List<String> ARTIFACTS =
@@ -41,7 +43,12 @@ public final class ArtifactVersions {
 
   private ArtifactVersions() {}
 
-  /** Checks what is on the class path or module path of this library, until that was right once. */
+  /**
+   * Checks that all Swarm4J artifacts on the class path or module path have the same version. After
+   * the check has passed once, later calls do nothing.
+   *
+   * @throws SwarmException if the versions differ
+   */
   public static void check() {
     if (!checked) {
       check(ArtifactVersions.class.getClassLoader());
@@ -66,12 +73,18 @@ public final class ArtifactVersions {
     }
   }
 
-  /** The version of an artifact of this library. */
+  /**
+   * Returns the version of a Swarm4J artifact for display, or an explanatory text if the artifact
+   * was loaded from a class directory and has no version.
+   */
   public static String of(String artifact) {
     return find(artifact).orElse("without a version, from folders of classes");
   }
 
-  /** The same; empty for folders of classes. */
+  /**
+   * Returns the version of a Swarm4J artifact, or an empty optional if the artifact is absent or
+   * was loaded from a class directory.
+   */
   public static Optional<String> find(String artifact) {
     Set<String> versions = versionsOf(artifact, ArtifactVersions.class.getClassLoader());
     return versions.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", versions));
@@ -89,7 +102,8 @@ public final class ArtifactVersions {
         versions.add(properties.getProperty("version", "unknown"));
       }
     } catch (IOException unreadable) {
-      return versions; // then the version is unknown, and the classes are what counts
+      // Unreadable metadata only leaves the version unknown. The classes may still work.
+      return versions;
     }
     return versions;
   }

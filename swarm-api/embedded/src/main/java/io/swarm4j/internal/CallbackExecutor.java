@@ -14,16 +14,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs code of users on threads that may block, never on an event loop: listeners, or what follows
- * on the futures that users get.
+ * Runs user callbacks, such as listeners and the dependent stages of returned futures, on threads
+ * that may block. This keeps user code off the event loops.
  *
- * <p>One thread serves many results; where it is held up while others wait, another joins it.
+ * <p>A single thread normally runs all callbacks. If that thread makes no progress while other
+ * callbacks are queued, the executor starts another thread.
  */
 public final class CallbackExecutor implements Executor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
   private static final Duration TIMEOUT = Duration.ofMillis(5);
 
-  /** Threads that give out what is left when the swarm is closed. */
+  /**
+   * The maximum number of threads that {@link #close} starts to run the callbacks that are still
+   * queued.
+   */
   private static final int LAST_THREADS = 16;
 
   private final Loop loop;
@@ -35,21 +39,29 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   private boolean closed;
 
   /**
-   * Without any thread yet; under virtual time there are none, and one thread owns all.
+   * Creates an executor that starts its threads on demand. Under virtual time the executor has no
+   * threads, and callbacks run on {@code loop}.
    *
-   * @param name name of the threads
+   * @param name the name of the executor's threads
    */
   public CallbackExecutor(Time time, String name, Loop loop) {
     this(time instanceof VirtualTime ? null : new BlockingWork(time, name, loop), loop);
   }
 
-  /** On the given threads; null under virtual time. */
+  /**
+   * Creates an executor that runs callbacks on the given threads.
+   *
+   * @param threads the threads to use, or null under virtual time, where callbacks run on {@code
+   *     loop}
+   */
   public CallbackExecutor(@Nullable BlockingWork threads, Loop loop) {
     this.loop = loop;
     this.threads = threads;
   }
 
-  /** Runs a call, unless this is closed. */
+  /**
+   * Queues a callback for execution. The callback is silently dropped if this executor is closed.
+   */
   @Override
   public void execute(Runnable call) {
     if (threads == null) {
@@ -59,7 +71,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     }
   }
 
-  /** The same result for users. */
+  /**
+   * Returns a stage that has the same result as {@code origin} but completes on this executor's
+   * threads, so that dependent stages added by users may block.
+   */
   public <T> CompletionStage<T> of(CompletionStage<T> origin) {
     if (threads == null || origin.toCompletableFuture().isDone()) {
       return origin;
@@ -128,8 +143,8 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
   }
 
   /**
-   * The result itself, for a caller that only waits for it. If nothing follows on what users would
-   * have, no thread is woken to end that.
+   * Unwraps a stage returned by {@link #of} for a caller that only blocks on the result. If the
+   * wrapper has no dependent stages, it is then completed without waking a callback thread.
    */
   static <T> CompletableFuture<T> origin(CompletionStage<T> stage) {
     if (!(stage instanceof Result<T> result)) {
@@ -139,7 +154,10 @@ public final class CallbackExecutor implements Executor, AutoCloseable {
     return result.origin;
   }
 
-  /** Ends the threads as soon as what runs on them has ended. */
+  /**
+   * Stops accepting callbacks. The threads exit once the queued and running callbacks have
+   * finished.
+   */
   @Override
   public void close() {
     if (threads == null) {

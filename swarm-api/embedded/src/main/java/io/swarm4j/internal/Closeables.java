@@ -6,13 +6,19 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Closes resources in reverse order of their creation; a failure is logged, not thrown. */
+/**
+ * Closes resources in the reverse order of their registration. A failure to close a resource is
+ * logged, not thrown.
+ */
 public final class Closeables implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Closeables.class);
 
   private final Deque<AutoCloseable> resources = new ConcurrentLinkedDeque<>();
 
-  /** Has {@code resource} closed before all that were added earlier. */
+  /**
+   * Registers {@code resource} to be closed before all resources that were registered earlier, and
+   * returns it.
+   */
   public <T extends AutoCloseable> T own(T resource) {
     resources.push(resource);
     return resource;
@@ -25,7 +31,7 @@ public final class Closeables implements AutoCloseable {
     }
   }
 
-  /** Closes a resource, if there is one. */
+  /** Closes a resource and logs any failure. Does nothing if the resource is null. */
   public static void quietly(@Nullable AutoCloseable resource) {
     try {
       if (resource != null) {

@@ -20,14 +20,20 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Creates and measures directories and files that only their owner may read. */
+/**
+ * File system utilities for creating private directories, writing secret and config files, and
+ * measuring and deleting directory trees.
+ */
 public final class Folders {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
 
   private Folders() {}
 
-  /** Makes the folder, and those above it, so that only this user can enter it. */
+  /**
+   * Creates a directory that only the current user can access, along with any missing parent
+   * directories. If the directory exists, its permissions are restricted.
+   */
   public static Path createPrivate(Path folder) throws IOException {
     Path parent = folder.getParent();
     if (parent != null && !Files.isDirectory(parent)) {
@@ -35,7 +41,8 @@ public final class Folders {
     }
     try {
       return Files.createDirectory(folder, PosixFilePermissions.asFileAttribute(PRIVATE));
-    } catch (FileAlreadyExistsException taken) { // perhaps by another thread, a moment ago
+      // Another thread may have just created the directory.
+    } catch (FileAlreadyExistsException taken) {
       if (!Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS)) {
         throw taken;
       }
@@ -44,9 +51,10 @@ public final class Folders {
   }
 
   /**
-   * The place below a folder that a path names, be it absolute or not.
+   * Resolves {@code path} inside {@code folder}. An absolute path is treated as relative to the
+   * folder.
    *
-   * @throws IOException if it would lead out of the folder
+   * @throws IOException if the resolved path lies outside the folder
    */
   public static Path below(Path folder, String path) throws IOException {
     Path place = folder.resolve(path.replaceFirst("^/+", "")).normalize();
@@ -57,9 +65,11 @@ public final class Folders {
   }
 
   /**
-   * Writes a file that has owner and permission bits as soon as it has content.
+   * Creates a file with the given content, and with the owner and permissions that {@code target}
+   * specifies. Only the current user can read the file while it is being written.
    *
-   * @throws IOException also if it shall belong to another user, which only root can bring about
+   * @throws IOException if writing fails, or if the file must belong to another user and this JVM
+   *     does not run as root
    */
   public static void write(Path file, byte[] content, FileTarget target) throws IOException {
     Path parent = file.getParent();
@@ -74,7 +84,7 @@ public final class Folders {
     own(file, "unix:gid", target.gid());
   }
 
-  /** Replaces the content of a file in place; owner and permission bits stay. */
+  /** Replaces the content of a file in place, preserving its owner and permissions. */
   public static void rewrite(Path file, byte[] content) throws IOException {
     Set<PosixFilePermission> before = Files.getPosixFilePermissions(file);
     Set<PosixFilePermission> writable = EnumSet.copyOf(before);
@@ -87,7 +97,10 @@ public final class Folders {
     }
   }
 
-  /** Gives a file away; id 0 stands for the user who runs this JVM, as all tasks do. */
+  /**
+   * Changes the owning user or group of a file. The id 0 leaves the file unchanged, because it
+   * stands for the user of this JVM, as whom all tasks run.
+   */
   private static void own(Path file, String attribute, String id) throws IOException {
     int present = (int) Files.getAttribute(file, attribute);
     if (id.equals("0") || id.equals(Integer.toString(present))) {
@@ -118,7 +131,10 @@ public final class Folders {
     return set;
   }
 
-  /** Bytes of all files in a folder but those in one of its own folders. */
+  /**
+   * Returns the total size in bytes of all files below {@code folder}, excluding the subdirectory
+   * named {@code except}.
+   */
   public static long size(Path folder, String except) {
     AtomicLong bytes = new AtomicLong();
     FileVisitor<Path> visitor =
@@ -138,7 +154,7 @@ public final class Folders {
 
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException gone) {
-            return FileVisitResult.CONTINUE; // a log deletes what it needs no more
+            return FileVisitResult.CONTINUE; // The log may delete obsolete files during the walk.
           }
         };
     try {
@@ -149,7 +165,10 @@ public final class Folders {
     return bytes.get();
   }
 
-  /** Deletes the folder with all that is in it, also while others do; does not follow links. */
+  /**
+   * Deletes a directory recursively without following symbolic links. Files that are deleted
+   * concurrently cause no error.
+   */
   public static void delete(Path folder) throws IOException {
     if (!Files.exists(folder, LinkOption.NOFOLLOW_LINKS)) {
       return;

@@ -28,32 +28,40 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Network attachments of standalone containers, which a client creates on a node's engine. In the
- * swarm's state a service stands for each, whose task holds its addresses for as long as the
- * container is there, and a further one for each network that it is connected to later. A command
- * in that task turns a request for the container into one that the node's engine understands,
- * unless it is {@link #CONNECT} or {@link #DISCONNECT}.
+ * Attaches standalone containers ("guests") to the swarm's overlay networks. A standalone container
+ * is created by a client directly on a node's container engine.
  *
- * <p>Nodes send each other the records of this class, which therefore only grow at their ends.
+ * <p>Each container is represented in the swarm's state by a placeholder service, whose task holds
+ * the container's addresses for as long as the container exists. Every network that is connected
+ * later gets a further placeholder service. A command executed in the placeholder task translates a
+ * client's request for the container into a request that the node's engine understands. The
+ * commands {@link #CONNECT} and {@link #DISCONNECT} are the exceptions.
+ *
+ * <p>Nodes send the records of this class to each other, so new record components may only be
+ * appended.
  */
 public final class Guests {
   /**
-   * Puts the container that its argument names on the task's network, with the settings that it
-   * reads. It writes the {@code status} and the {@code message} of the engine as JSON.
+   * The command that connects a container to the network of the placeholder task. The command takes
+   * the container as its argument, reads the connection settings from its input, and writes the
+   * engine's {@code status} and {@code message} as JSON.
    */
   public static final String CONNECT = "connect";
 
-  /** Takes that container off the network again and ends the task; writes the same. */
+  /**
+   * The command that disconnects a container from the network and stops the placeholder task. Its
+   * output has the same format as that of {@link #CONNECT}.
+   */
   public static final String DISCONNECT = "disconnect";
 
   private Guests() {}
 
   /**
-   * A network that a client names.
+   * A client's request to attach a container to one network.
    *
-   * @param network its name or id
-   * @param address the address that the container shall have there; null for any
-   * @param aliases its names there beside its own
+   * @param network the name or id of the network
+   * @param address the address that the container should get, or null for any free address
+   * @param aliases additional DNS names of the container on this network
    */
   public record Wish(String network, @Nullable Ip address, List<String> aliases) {
     public Wish {
@@ -62,10 +70,11 @@ public final class Guests {
   }
 
   /**
-   * A container that is to be on networks.
+   * A standalone container that is to be attached to networks.
    *
-   * @param name its name; empty if its engine shall choose one
-   * @param nameServers its own, for names that are none of the swarm's
+   * @param name the name of the container, or an empty string to let the engine choose a name
+   * @param nameServers the container's own DNS servers, used for names that the swarm does not
+   *     resolve
    */
   public record Guest(String name, String image, List<Wish> wishes, List<String> nameServers) {
     public Guest {
@@ -75,10 +84,11 @@ public final class Guests {
   }
 
   /**
-   * What the swarm holds for a container.
+   * The result of attaching a standalone container to the swarm's networks.
    *
-   * @param service stands for it; null if no network that it names is the swarm's
-   * @param networks those of the swarm
+   * @param service the placeholder service that holds the container's addresses, or null if none of
+   *     the requested networks belongs to the swarm
+   * @param networks the requested networks that belong to the swarm
    */
   public record Place(@Nullable ServiceId service, List<Network> networks) {
     public Place {
@@ -87,16 +97,19 @@ public final class Guests {
   }
 
   /**
-   * What an engine has chosen for a container when it made it.
+   * The id and name that a container engine assigned to a standalone container when creating it.
    *
-   * @param service stands for the container
-   * @param container its id
+   * @param service the placeholder service that represents the container
+   * @param container the id of the container
    */
   public record Identity(ServiceId service, String container, String name) {
-    /** The spec of that service with it, for which no task is replaced. */
+    /**
+     * Returns the spec of the placeholder service with the container's name and id added as service
+     * labels. Changing service labels does not replace the task.
+     */
     public ServiceSpec in(ServiceSpec spec) {
       if (!spec.labels().getOrDefault(GuestServices.CONTAINER_LABEL, container).equals(container)) {
-        return spec; // a copy of the container, which has its labels
+        return spec; // This container is a copy that inherited the labels of the original.
       }
       Map<String, String> labels = new LinkedHashMap<>(spec.labels());
       labels.put(GuestServices.LABEL, name);
@@ -106,9 +119,9 @@ public final class Guests {
   }
 
   /**
-   * The networks of the swarm that a container names.
+   * Returns the swarm's overlay networks among the networks that the container requests.
    *
-   * @throws PermissionDeniedException if one is for services alone
+   * @throws PermissionDeniedException if a requested network is not attachable
    */
   public static List<Network> networks(State state, Guest guest) {
     List<Network> networks = new ArrayList<>();
@@ -122,11 +135,12 @@ public final class Guests {
   }
 
   /**
-   * Has the swarm hold addresses for a container.
+   * Creates the placeholder service that holds the addresses of a standalone container. No service
+   * is created if the container requests none of the swarm's networks.
    *
-   * @param id for the service that stands for it
-   * @param node where the container is
-   * @throws PermissionDeniedException if a network is for services alone
+   * @param id the id to give the placeholder service
+   * @param node the node that runs the container
+   * @throws PermissionDeniedException if a requested network is not attachable
    */
   public static Place admit(Transaction tx, ServiceId id, NodeId node, Guest guest) {
     List<Network> networks = networks(tx, guest);
@@ -159,9 +173,9 @@ public final class Guests {
   }
 
   /**
-   * The service that stands for a container.
+   * Returns the spec of the placeholder service that represents a standalone container.
    *
-   * @param name a free name
+   * @param name a service name that is not in use
    */
   public static ServiceSpec service(State state, String name, NodeId node, Guest guest) {
     Map<NetworkId, NetworkAttachmentSpec> places = new LinkedHashMap<>();
@@ -196,7 +210,10 @@ public final class Guests {
         .withLabels(Map.of(GuestServices.LABEL, guest.name().replaceFirst("^/", "")));
   }
 
-  /** Notes what a container is called; does nothing if it is not one of that node. */
+  /**
+   * Records the name and id of a standalone container on its placeholder service. Does nothing if
+   * the service does not exist or belongs to another node.
+   */
   public static void identify(Transaction tx, Identity identity, NodeId node) {
     Service service = ofNode(tx, identity.service(), node);
     if (service != null) {
@@ -204,7 +221,10 @@ public final class Guests {
     }
   }
 
-  /** Gives the addresses of a container back; does nothing if it is not one of that node. */
+  /**
+   * Removes the placeholder service of a standalone container, which releases the container's
+   * addresses. Does nothing if the service does not exist or belongs to another node.
+   */
   public static void dismiss(Transaction tx, ServiceId id, NodeId node) {
     Service service = ofNode(tx, id, node);
     if (service != null) {
@@ -221,7 +241,10 @@ public final class Guests {
         : null;
   }
 
-  /** What uses a network, for people. */
+  /**
+   * Describes a service that uses a network, for error messages. A placeholder service is described
+   * as the standalone container that it represents.
+   */
   public static String userOfNetwork(Service service) {
     String container = service.spec().labels().get(GuestServices.LABEL);
     return container == null

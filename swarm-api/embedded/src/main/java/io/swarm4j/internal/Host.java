@@ -32,13 +32,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of the facade's implementations: their access to the state, the nodes and the data
- * plane, and the threads on which users are called. A host reaches all scopes, unless {@link #in}
- * has confined it. Thread-safe.
+ * The shared context on which the public API is implemented. A host provides access to the swarm's
+ * state, nodes and data plane through {@link StateAccess}, {@link NodeAccess} and {@link
+ * NetworkAccess}, so the same API classes serve an embedded swarm, a node process and the
+ * simulator.
+ *
+ * <p>The root host sees all scopes. It owns the admission chain, the watches, and the threads on
+ * which user code is called. {@link #in} returns a host that is confined to one scope and shares
+ * these resources. A confined host is cheap and owns nothing, but code that calls {@link #whole}
+ * bypasses the confinement and must not reveal other scopes to a tenant.
+ *
+ * <p>This class is thread-safe.
  */
 public final class Host implements AutoCloseable {
 
-  /** How long tasks may take to end when a swarm or node is closed, unless its user says. */
+  /** The default time that tasks are given to stop when a swarm or node is closed. */
   public static final Duration CLOSE_LIMIT = Duration.ofSeconds(15);
 
   public static final String CLOSED = "the swarm is closed";
@@ -59,13 +67,16 @@ public final class Host implements AutoCloseable {
   private final @Nullable ScopeId scopeId;
   private final Host defaultScope;
 
-  /** The hosts of named scopes that were asked for; in the whole host only. */
+  /** Caches the confined host of each named scope. Only the root host uses this map. */
   private final Map<ScopeId, Host> tenants = new ConcurrentHashMap<>();
 
-  /** The number of those at which the hosts of removed scopes are dropped next. */
+  /** The size of {@link #tenants} at which the hosts of removed scopes are next evicted. */
   private volatile int sweepAt;
 
-  /** Runs its own watchers and timers on {@code watchLoop}, which it does not close. */
+  /**
+   * Creates a root host, which sees all scopes. The host runs its internal watchers and timers on
+   * {@code watchLoop}, but does not close that loop.
+   */
   public Host(
       SwarmOptions options,
       Loop watchLoop,
@@ -112,7 +123,7 @@ public final class Host implements AutoCloseable {
     this.defaultScope = this;
   }
 
-  /** The host of a named scope. */
+  /** Returns the host that is confined to the given named scope. */
   public Host in(Scope named) {
     requireOperator("other scopes");
     Map<ScopeId, Host> hosts = whole.tenants;
@@ -128,42 +139,54 @@ public final class Host implements AutoCloseable {
     return hosts.computeIfAbsent(named.id(), id -> new Host(whole, named.name(), id));
   }
 
-  /** The host of the default scope. */
+  /** Returns the host that is confined to the default scope. */
   public Host inDefaultScope() {
     requireOperator("other scopes");
     return defaultScope;
   }
 
-  /** This host if it is confined, else that of the default scope. */
+  /**
+   * Returns this host if it is confined to a scope, and otherwise the host of the default scope.
+   */
   public Host confined() {
     return defaultScope;
   }
 
-  /** The host that reaches all scopes. What it shows of others must not reach a tenant. */
+  /**
+   * Returns the root host, which sees all scopes. The caller must not reveal objects of other
+   * scopes to a tenant.
+   */
   public Host whole() {
     return whole;
   }
 
-  /** The scope in which names are resolved; empty for the default scope. */
+  /**
+   * Returns the name of the scope in which this host resolves names, or an empty string for the
+   * default scope.
+   */
   public String scope() {
     return scope;
   }
 
-  /** Null unless it is confined to a named scope. */
+  /**
+   * Returns the id of the named scope to which this host is confined, or null if the host is not
+   * confined to a named scope.
+   */
   public @Nullable ScopeId scopeId() {
     return scopeId;
   }
 
-  /** Whether it is confined to a named scope. */
+  /** Returns whether this host is confined to a named scope. */
   public boolean isTenant() {
     return scopeId != null;
   }
 
   /**
-   * The host that reaches all scopes, for what only the operator may do.
+   * Checks that this host belongs to the swarm's operator and not to a tenant, and returns the root
+   * host.
    *
-   * @param what is asked for, such as {@code nodes}
-   * @throws PermissionDeniedException if this is the host of a tenant
+   * @param what the resource being accessed, such as {@code nodes}, for the error message
+   * @throws PermissionDeniedException if this host is confined to a named scope
    */
   public Host requireOperator(String what) {
     if (isTenant()) {
@@ -185,7 +208,7 @@ public final class Host implements AutoCloseable {
     return network;
   }
 
-  /** Tells why tasks find no node. */
+  /** Returns the placement models that explain why a task cannot be scheduled. */
   public PlacementModels placement() {
     return placement;
   }
@@ -194,42 +217,60 @@ public final class Host implements AutoCloseable {
     return watches;
   }
 
-  /** The context of a call that begins now; only on the thread on which the user has called. */
+  /**
+   * Captures the caller's identity and the deadline of an API call that starts now. Must be called
+   * on the thread on which the user made the call.
+   */
   public RequestContext context() {
     return RequestContext.capture(options.time());
   }
 
-  /** Hands the only request of a call to the leader; only on the user's thread. */
+  /**
+   * Submits a request to the leader, for an API call that consists of a single request. Must be
+   * called on the user's thread, because it captures the caller's identity.
+   */
   public <T> CompletionStage<T> submit(Function<Transaction, T> request) {
     return submit(context(), request);
   }
 
-  /** Hands a request to the leader. */
+  /**
+   * Submits a request to the leader through the admission chain. The returned stage completes on a
+   * thread on which user code may block.
+   */
   public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     return UpdateCall.send(() -> forUsers(admit(context, request)));
   }
 
-  /** The same with a result that completes on the swarm's own threads. */
+  /**
+   * Submits a request to the leader through the admission chain, for internal callers. The returned
+   * stage completes on the swarm's own threads, so dependent stages must not block.
+   */
   public <T> CompletionStage<T> admit(RequestContext context, Function<Transaction, T> request) {
     return chain.submit(context, request, admitted -> state.submit(context, admitted));
   }
 
-  /** What every request of a user passes. */
+  /** Returns the admission chain, through which every user request passes. */
   public AdmissionChain chain() {
     return chain;
   }
 
-  /** A result whose users may have anything follow on it, even what blocks. */
+  /**
+   * Wraps a stage before it is returned to a user, so that its dependent stages run on threads that
+   * may block.
+   */
   public <T> CompletionStage<T> forUsers(CompletionStage<T> result) {
     return UpdateCall.guard(taskAccess.results().of(result));
   }
 
-  /** Applies update functions of users. */
+  /** Returns the component that applies users' update functions with compare-and-set. */
   public OptimisticUpdates updates() {
     return updates;
   }
 
-  /** The swarm's image resolver, on whose threads nothing else follows. */
+  /**
+   * Returns the swarm's image resolver, wrapped so that dependent stages never run on the
+   * resolver's own threads.
+   */
   public ImageResolver registry() {
     ImageResolver given = options.registry();
     return given == ImageResolver.NONE
@@ -237,23 +278,26 @@ public final class Host implements AutoCloseable {
         : (image, login) -> UpdateCall.send(() -> forUsers(given.resolve(image, login)));
   }
 
-  /** Decides on services that are created or changed one at a time. */
+  /** Returns a validator for a request that creates or changes a single service. */
   public SpecValidator admission(State state) {
     return admission(state, List.of());
   }
 
-  /** Decides on services that are created or changed together. */
+  /**
+   * Returns a validator for services that are created or changed in the same request and may refer
+   * to each other.
+   */
   public SpecValidator admission(State state, Collection<ServiceSpec> together) {
     return new SpecValidator(state, spec -> nodes.unanswerable(state, spec), together)
         .knowing(options.placement().volumes());
   }
 
-  /** What the last deployment of each stack was warned of, by stack. */
+  /** Returns the mutable map from stack name to the warnings of that stack's last deployment. */
   public Map<String, List<String>> stackWarnings() {
     return stackWarnings;
   }
 
-  /** Ports of one service that are not open where they shall be. */
+  /** Returns the published ports of a service that the data plane could not open. */
   public List<PortProblem> portProblems(Service service) {
     return network.portProblems().stream()
         .filter(problem -> problem.service().equals(service.name()))
@@ -262,10 +306,10 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * What is to be judged of a service now.
+   * Returns an evaluator for the convergence of a service at the current time.
    *
-   * @param service null if it is gone
-   * @param steady how long a task has to run before it counts
+   * @param service the service, or null if it no longer exists
+   * @param steady how long a task must have been running before it counts as running
    */
   public Convergences present(View view, @Nullable Service service, Duration steady) {
     List<PortProblem> ports = service == null ? List.of() : portProblems(service);
@@ -273,24 +317,24 @@ public final class Host implements AutoCloseable {
   }
 
   /**
-   * Ends all that the host has started; tasks gracefully.
+   * Closes everything that the host has started, and stops tasks gracefully.
    *
-   * @param limit longest grace period of a task
+   * @param limit the maximum grace period of a task
    */
   public void close(Duration limit) {
-    if (whole == this) { // a confined host owns nothing
+    if (whole == this) { // A confined host owns no resources.
       nodes.close(this, limit);
     }
   }
 
-  /** Fails all waits and ends the facade's own threads. */
+  /** Fails all pending waits and stops the threads that this host owns. */
   public void release() {
     chain.close();
     watches.close();
     Closeables.quietly(taskAccess);
   }
 
-  /** The same within the time that {@link #CLOSE_LIMIT} leaves to tasks. */
+  /** Closes the host, giving tasks at most {@link #CLOSE_LIMIT} to stop. */
   @Override
   public void close() {
     close(CLOSE_LIMIT);
@@ -304,32 +348,47 @@ public final class Host implements AutoCloseable {
     return waiting;
   }
 
-  /** The ways into the swarm's tasks; to be closed with the swarm. */
+  /**
+   * Returns the access to the logs, consoles and connections of tasks. It must be closed together
+   * with the swarm.
+   */
   public TaskAccess taskAccess() {
     return taskAccess;
   }
 
-  /** Waits for what was asked of the swarm, for a bounded time. */
+  /**
+   * Blocks until a request to the swarm has completed, for at most one minute, and returns its
+   * result.
+   */
   public <T> T join(CompletionStage<T> stage) {
     return waiting.join(stage);
   }
 
-  /** The time to compare the state's stamps with. */
+  /**
+   * Returns the current time on the swarm's clock, which can be compared with the timestamps in the
+   * state.
+   */
   public Instant now() {
     return state.swarmTime().orElseGet(options.time()::now);
   }
 
-  /** New ids; only inside a request. */
+  /** Returns the generator of new object ids. It may only be used inside a request. */
   public Ids ids() {
     return state.ids();
   }
 
-  /** See {@link StateAccess#view}; an update function, which must not wait, gets {@link #known}. */
+  /**
+   * Returns the state including all confirmed changes, as {@link StateAccess#view} does. Inside a
+   * user's update function, which must not block, returns {@link #known} instead.
+   */
   public View view() {
     return UpdateCall.isRunning() ? state.known() : state.view();
   }
 
-  /** The newest state that is known here; does not wait. */
+  /**
+   * Returns the newest state that this process has, without blocking. The state may lag behind the
+   * leader's.
+   */
   public View known() {
     return state.known();
   }

@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds labels of ours that have no effect, because they are misspelt or on the wrong kind of
- * object. They are not refused: any label can be a note of its user.
+ * Produces warnings for {@code swarm4j.*} labels that have no effect because they are misspelled or
+ * set on the wrong kind of object. Such labels are not rejected, because users may use any label as
+ * a note.
  */
 public final class LabelWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(LabelWarnings.class);
@@ -22,7 +23,10 @@ public final class LabelWarnings {
   private static final String SERVICE = "service";
   private static final String NODE = "node";
 
-  /** The kind of object that each label is for, by its name after the prefix. */
+  /**
+   * Maps each known label name, without its prefix, to the kind of object that the label applies
+   * to.
+   */
   private static final Map<String, String> KINDS = new LinkedHashMap<>();
 
   static {
@@ -43,18 +47,24 @@ public final class LabelWarnings {
     List.of(names.split(" ")).forEach(name -> KINDS.put(group + name, kind));
   }
 
-  /** Logs those of an object, for callers that get no answer but the object. */
+  /**
+   * Logs a warning for each ineffective label of an object. This is for API calls whose result has
+   * no field for warnings.
+   */
   public static void log(String kind, String name, Map<String, String> labels) {
     of(kind, name, labels).forEach(LOG::warn);
   }
 
-  /** Logs those that a change of a service brings. */
+  /**
+   * Logs the label warnings that apply to the new spec of a service but did not apply to the old
+   * spec.
+   */
   public static void log(ServiceSpec before, ServiceSpec after) {
     List<String> former = of(before);
     of(after).stream().filter(warning -> !former.contains(warning)).forEach(LOG::warn);
   }
 
-  /** Of a service's own labels, and those of its containers. */
+  /** Returns a warning for each ineffective service label and container label in a spec. */
   public static List<String> of(ServiceSpec spec) {
     List<String> warnings = new ArrayList<>(of(SERVICE, spec.name(), spec.labels()));
     warnings.addAll(of("container", spec.name(), spec.task().container().labels()));
@@ -62,9 +72,9 @@ public final class LabelWarnings {
   }
 
   /**
-   * Of the labels of one object.
+   * Returns a warning for each ineffective label of an object.
    *
-   * @param kind such as {@code node} or {@code network}
+   * @param kind the kind of the object, such as {@code node} or {@code network}
    */
   static List<String> of(String kind, String name, Map<String, String> labels) {
     List<String> warnings = new ArrayList<>();
@@ -85,8 +95,8 @@ public final class LabelWarnings {
     if (parts.length < 2 || Nearest.of(parts[0], List.of("swarm4j")).isEmpty()) {
       return Optional.empty();
     }
-    // With a prefix that is nearly ours, as that of the labels on our containers, the rest must
-    // fit.
+    // If the prefix is only similar to "swarm4j.", as "io.swarm4j." on containers is, warn only if
+    // the rest of the name matches a known label exactly.
     Optional<String> meant =
         ours
             ? Nearest.setting(parts[1], KINDS.keySet())

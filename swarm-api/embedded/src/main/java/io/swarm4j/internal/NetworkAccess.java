@@ -17,12 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The facade's access to the data plane. The defaults are those of none. Thread-safe. */
+/**
+ * The interface through which the public API accesses the data plane. The default methods behave as
+ * if there were no data plane. Implementations are thread-safe.
+ */
 public interface NetworkAccess extends EndpointGate {
-  /** No data plane. */
+  /** The implementation for a swarm without a data plane. */
   NetworkAccess NONE = new NetworkAccess() {};
 
-  /** Completes once {@code revision} is in force in the data plane. */
+  /**
+   * Returns a stage that completes once the data plane has applied the state at {@code revision}.
+   */
   default CompletionStage<@Nullable Void> inForce(long revision) {
     return CompletableFuture.completedFuture(null);
   }
@@ -32,37 +37,51 @@ public interface NetworkAccess extends EndpointGate {
     return inForce(revision);
   }
 
-  /** What networks have to fit into. */
+  /**
+   * Returns the constraints that the hosts and data planes place on new networks, such as address
+   * ranges that are already in use.
+   */
   default NetworkSurroundings surroundings(State state) {
     return NetworkSurroundings.NONE;
   }
 
-  /** Compares the data plane of this process with what it shall be. */
+  /**
+   * Compares the data plane of this process with its desired configuration, and corrects the
+   * differences if {@code repair} is true.
+   */
   default CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
     return CompletableFuture.completedFuture(List.of());
   }
 
-  /** What the data plane of this process has carried. */
+  /** Returns the traffic counters of the data plane in this process. */
   default TrafficCounts traffic() {
     return TrafficCounts.NONE;
   }
 
-  /** See {@link io.swarm4j.agent.internal.BalancedConnections}. */
+  /**
+   * Returns the per-task connection counts of this process's load balancer. Each new connection is
+   * reported only once. See {@link io.swarm4j.agent.internal.BalancedConnections}.
+   *
+   * @param all false to report only the tasks that the load balancer no longer uses
+   */
   default List<Sample> takeConnections(boolean all) {
     return List.of();
   }
 
-  /** Ports that could not be opened, and why. */
+  /** Returns the published ports that could not be opened, each with its cause. */
   default List<PortProblem> portProblems() {
     return List.of();
   }
 
-  /** Where the names of each network are answered. */
+  /** Returns the address of the DNS server of each network. */
   default Map<NetworkId, InetSocketAddress> nameServers() {
     return Map.of();
   }
 
-  /** Where this process reaches a port of a task's address; null if it does not. */
+  /**
+   * Returns the socket address through which this process can connect to the given address and port
+   * of a task, or null if there is no route.
+   */
   default @Nullable InetSocketAddress reach(Ip address, int port) {
     return null;
   }

@@ -19,29 +19,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The facade's access to the nodes: their tasks' streams, their runtimes and their lifecycle. The
- * defaults are those of nodes that are processes. Thread-safe.
+ * The interface through which the public API accesses nodes: the streams of their tasks, their
+ * runtimes and their lifecycle. The default methods suit nodes that run as separate processes.
+ * Implementations are thread-safe.
  */
 public interface NodeAccess {
-  /** The streams to the tasks of the nodes. */
+  /** Returns the means to open streams to tasks on any node, for example for logs and exec. */
   NodeStreams streams();
 
-  /** The runtimes of the nodes that run in this process. */
+  /** Returns the runtimes of the nodes that run in this process. */
   Map<NodeId, Runtime> runtimes();
 
-  /** Tries the connections to other machines that the data plane does not try by itself. */
+  /** Tests the connections to other machines that the data plane's own diagnosis does not cover. */
   default CompletionStage<List<Diagnosis>> tryPeers() {
     return CompletableFuture.completedFuture(List.of());
   }
 
-  /** Whether each node is a process with a certificate and a disk of its own. */
+  /** Returns whether each node is a separate process with its own certificate and disk. */
   default boolean areProcesses() {
     return true;
   }
 
   /**
-   * Starts a node and lets it join; a node of that name that a previous incarnation of the swarm
-   * had keeps its identity.
+   * Starts a node in this JVM and joins it to the swarm. If an earlier run of the swarm had a node
+   * with the same name, the node keeps that identity.
    */
   default CompletionStage<NodeId> startNode(NodeOptions node) {
     return CompletableFuture.failedFuture(
@@ -49,38 +50,48 @@ public interface NodeAccess {
             "nodes of this swarm are processes: start one, and let it join with a token"));
   }
 
-  /** Takes a node of this JVM away, as a power cut would; returns whether there was one. */
+  /**
+   * Halts a node in this JVM abruptly, as in a power failure. Returns false if the node does not
+   * run in this JVM.
+   */
   default boolean haltNode(NodeId id) {
     return false;
   }
 
-  /** What injects faults; empty unless this is a swarm in one JVM that has them switched on. */
+  /**
+   * Returns the fault injection API, which is present only for an embedded swarm that has fault
+   * injection enabled.
+   */
   default Optional<Faults> faults() {
     return Optional.empty();
   }
 
   /**
-   * The probes of a container that no node could answer, as far as all nodes can be asked here;
-   * else each task finds out for itself.
+   * Returns a fault for each health probe of the container that no node could execute. If this
+   * process cannot query all nodes, the list is empty and an unsupported probe is detected when the
+   * task starts.
    */
   default List<Fault> unanswerable(State state, ContainerSpec spec) {
     return List.of();
   }
 
-  /** Addresses at which published ports answer, by host name. */
+  /** Returns the address at which each node serves published ports, keyed by host name. */
   default Map<String, String> nodeAddresses() {
     return Map.of();
   }
 
-  /** The audit trails of all managers, where they keep more than one. */
+  /**
+   * Collects the audit trails of all managers. Returns an empty optional if the swarm has only a
+   * single audit trail.
+   */
   default Optional<CompletionStage<AuditReport>> auditReport(Duration limit) {
     return Optional.empty();
   }
 
   /**
-   * Ends what the facade owns, and calls {@link Host#release}.
+   * Closes the managers and nodes that the host owns, and calls {@link Host#release}.
    *
-   * @param limit longest grace period of a task
+   * @param limit the maximum grace period of a task
    */
   default void close(Host facade, Duration limit) {
     facade.release();

@@ -16,9 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Folders in places that all programs of a machine share, such as {@code /dev/shm}. A file beside
- * each names the process that owns it, so that a later start can delete what a killed one left.
- * Blocks.
+ * Tracks the ownership of folders in locations that all programs on a machine share, such as {@code
+ * /dev/shm}.
+ *
+ * <p>A file next to each folder records the owning process, so that a later process can delete the
+ * folders that a killed process left behind. All methods that access files block.
  */
 public final class OwnedFolders {
   private static final Logger LOG = LoggerFactory.getLogger(OwnedFolders.class);
@@ -27,11 +29,12 @@ public final class OwnedFolders {
   private OwnedFolders() {}
 
   /**
-   * Records that this process owns a folder. A folder without the record is never swept.
+   * Records that this process owns a folder. {@link #sweep} never deletes a folder without such a
+   * record.
    *
-   * @param folder whose name begins with {@code swarm4j-}
-   * @param keptBy the folder outlives this process while that file exists, for the node's next
-   *     start; null if it is of no use then
+   * @param folder the folder, whose name must begin with {@code swarm4j-}
+   * @param keptBy a file whose existence preserves the folder after this process has exited, so
+   *     that the restarted node can use it; null if the folder need not outlive the process
    */
   public static void claim(Path folder, @Nullable Path keptBy) {
     claim(folder, keptBy, ProcessHandle.current().pid());
@@ -50,21 +53,25 @@ public final class OwnedFolders {
     }
   }
 
-  /** Deletes a folder with its record. Idempotent. */
+  /** Deletes a folder and its ownership record. Does nothing if they do not exist. */
   public static void delete(Path folder) throws IOException {
     Folders.delete(folder);
     Files.deleteIfExists(record(folder));
   }
 
-  /** Deletes this user's folders in a place whose processes are gone. Never fails. */
+  /**
+   * Deletes the current user's folders in {@code place} whose owning process no longer exists.
+   * Failures are logged, not thrown.
+   */
   public static void sweep(Path place) {
     sweep(place, folder -> {});
   }
 
   /**
-   * The same with something to do first.
+   * Deletes the current user's folders in {@code place} whose owning process no longer exists,
+   * running a cleanup action first.
    *
-   * @param first gets each folder before it is deleted; if it fails, the folder stays
+   * @param first called with each folder before it is deleted; if it throws, the folder is kept
    */
   public static void sweep(Path place, Consumer<Path> first) {
     try (DirectoryStream<Path> records = Files.newDirectoryStream(place, "swarm4j-*" + SUFFIX)) {
@@ -102,7 +109,11 @@ public final class OwnedFolders {
     return Files.getOwner(file, NOFOLLOW_LINKS).getName().equals(System.getProperty("user.name"));
   }
 
-  /** Process ids and paths mean something else in a container that shares the place. */
+  /**
+   * Returns an identifier of this process's PID namespace and root file system. A container that
+   * shares the directory has different process ids and paths, so its ownership records must be
+   * ignored.
+   */
   private static String surroundings() throws IOException {
     Path processes = Path.of("/proc/self/ns/pid");
     return Files.isSymbolicLink(processes)
@@ -112,7 +123,7 @@ public final class OwnedFolders {
         : "";
   }
 
-  /** The file beside a folder that names its owner. */
+  /** Returns the path of the file that records which process owns {@code folder}. */
   public static Path record(Path folder) {
     return folder.resolveSibling(folder.getFileName() + SUFFIX);
   }

@@ -24,36 +24,53 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The programs that a builder has been given, by image name. Not thread-safe. */
+/**
+ * Collects the programs that are registered with a builder, keyed by the image name that services
+ * use for them. This class is not thread-safe.
+ */
 public final class ProgramImages {
   private final Map<String, ProgramSpec> programs = new TreeMap<>();
   private final Set<String> forStandIns = new TreeSet<>();
 
-  /** Provided by the artifact {@code swarm-programs}. */
+  /**
+   * The service provider interface that the artifact {@code swarm-programs} implements in order to
+   * run programs as tasks.
+   */
   public interface Provider {
     /**
-     * The runtimes of one swarm's nodes; nothing is opened before the first is created.
+     * Returns the factory for the program runtimes of one swarm's nodes. No resources are opened
+     * until the first runtime is created.
      *
-     * @param directory where their files are kept; null for a temporary folder
+     * @param directory the directory for the runtimes' files, or null to use a temporary directory
      */
     Runtimes runtimes(Map<String, ProgramSpec> programs, @Nullable Path directory);
   }
 
-  /** Creates the runtime of each node. */
+  /** A factory that creates the program runtime of each node. */
   public interface Runtimes extends RuntimeFactory, AutoCloseable {
-    /** Deletes the temporary folder, if there is one, after all runtimes were closed. */
+    /**
+     * Deletes the temporary directory, if one was created. Must be called after all runtimes have
+     * been closed.
+     */
     @Override
     void close();
   }
 
-  /** Registers a program; refuses a name that is malformed or taken. */
+  /**
+   * Registers a program under an image name. Rejects a name that is malformed or already registered
+   * for a different program.
+   */
   public void add(String image, Program program) {
-    ContainerSpec.of(image); // refuses what no service could refer to
+    ContainerSpec.of(image); // This validates the image name.
     ProgramSpec before = programs.putIfAbsent(ImageNames.normalized(image), program.spec());
     once(image, before == null || before.equals(program.spec()));
   }
 
-  /** Has stand-ins asked about the images of a stack for which nothing gets registered. */
+  /**
+   * Marks the images of a stack as candidates for a {@link StandIn}, a local program that
+   * substitutes for a container image. Stand-ins are used only for images that have no registered
+   * program or Java image.
+   */
   public void addStandIns(Stack stack) {
     stack
         .services()
@@ -62,9 +79,10 @@ public final class ProgramImages {
   }
 
   /**
-   * The programs for the images of a stack.
+   * Maps the image names of a stack to the programs that should run them.
    *
-   * @param named by image, by repository, or by the name of a service in the file; later ones win
+   * @param named the programs, keyed by image, by repository, or by the name of a service in the
+   *     compose file; later entries override earlier ones
    */
   public static Map<String, Program> byImage(Stack stack, Map<String, Program> named) {
     Map<String, Program> programs = new LinkedHashMap<>();
@@ -73,7 +91,10 @@ public final class ProgramImages {
     return programs;
   }
 
-  /** Whether one of these programs, or a stand-in, runs some service of a stack. */
+  /**
+   * Returns whether at least one service of the stack can be run by one of the given programs or by
+   * a {@link StandIn}.
+   */
   public static boolean canRunAny(Stack stack, Map<String, Program> byImage) {
     return stack.services().stream()
         .map(service -> ImageNames.normalized(service.task().container().image()))
@@ -101,7 +122,7 @@ public final class ProgramImages {
           }
         });
     if (found.isEmpty() || name.equals(name.toLowerCase(Locale.ROOT))) {
-      found.add(own); // for services that are created later
+      found.add(own); // Register the name as an image too, for services that are created later.
     }
     return found;
   }
@@ -125,10 +146,11 @@ public final class ProgramImages {
   }
 
   /**
-   * A node's added runtimes, with that for the programs if there are any.
+   * Returns the given runtime factories, preceded by the factory that runs the registered programs
+   * and stand-ins if there are any.
    *
-   * @param others the node's Java images
-   * @param dataDirectory that of the swarm or node; null if it keeps nothing
+   * @param others the node's Java images, whose names must differ from the programs' names
+   * @param dataDirectory the data directory of the swarm or node, or null if nothing is persisted
    */
   public List<RuntimeFactory> addedTo(
       List<RuntimeFactory> added, JvmImages others, @Nullable Path dataDirectory) {

@@ -7,13 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link io.swarm4j.Program} says.
+ * The immutable settings of a {@link io.swarm4j.Program}.
  *
- * @param words the jar, the main class, or the command with its first arguments
- * @param loader whose class path a main class has, unless {@code classPath} has entries
- * @param javaHome null for that of this JVM
- * @param commands the further commands of the image, by name or absolute path
- * @param missing why it cannot run at all; null if it can
+ * @param words the path of the jar, the name of the main class, or the command with its first
+ *     arguments, depending on {@code kind}
+ * @param loader the class loader that supplies the class path of a main class if {@code classPath}
+ *     is empty
+ * @param javaHome the Java installation to use, or null for that of this JVM
+ * @param commands additional commands that the image provides, keyed by name or absolute path
+ * @param missing the reason why the program cannot run, or null if it can run
  */
 @RecordBuilder
 public record ProgramSpec(
@@ -32,7 +34,7 @@ public record ProgramSpec(
     @Nullable String missing)
     implements ProgramSpecBuilder.With {
 
-  /** What the words are. */
+  /** Specifies whether the program is an executable jar, a main class or a command. */
   public enum Kind {
     JAR,
     MAIN,
@@ -44,7 +46,7 @@ public record ProgramSpec(
     commands = Map.copyOf(commands);
   }
 
-  /** With nothing else said. */
+  /** Returns a spec in which all other settings have their defaults. */
   public static ProgramSpec of(Kind kind, List<String> words, @Nullable ClassLoader loader) {
     return new ProgramSpec(
         kind, words, loader, List.of(), null, List.of(), List.of(), Map.of(), List.of(), false,

@@ -36,15 +36,17 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accesses of a {@link Host} that is confined to a scope. What they do not pass on is closed.
+ * The implementations of {@link StateAccess}, {@link NodeAccess} and {@link NetworkAccess} for a
+ * {@link Host} that is confined to one scope. An operation that they do not explicitly delegate is
+ * unavailable to the scope.
  */
 final class ScopedAccess {
   private ScopedAccess() {}
 
   /**
-   * Reads, writes and watches of one scope.
+   * Restricts reads, writes and watches to the objects of one scope.
    *
-   * @param id null for the default scope
+   * @param id the id of the scope, or null for the default scope
    */
   record ToState(StateAccess whole, String name, @Nullable ScopeId id) implements StateAccess {
 
@@ -61,7 +63,11 @@ final class ScopedAccess {
       return whole.submit(context, tx -> request.apply(existing(tx).in(name)));
     }
 
-    /** Does not fail once the scope is gone, so that waits and streams see its objects go. */
+    /**
+     * Returns the scope's part of the newest local state. Unlike {@link #view}, this method does
+     * not throw after the scope has been removed, so that waits and streams can observe the removal
+     * of its objects.
+     */
     @Override
     public View known() {
       return Confinement.of(whole.known(), id);
@@ -129,7 +135,10 @@ final class ScopedAccess {
     }
   }
 
-  /** A tenant's access to the nodes: the streams of tasks that it has found in its state. */
+  /**
+   * A tenant's access to the nodes. The tenant can open streams to the tasks that are visible in
+   * its scope, but cannot access runtimes or manage nodes.
+   */
   record ToNodes(NodeAccess whole) implements NodeAccess {
     @Override
     public NodeStreams streams() {
@@ -152,7 +161,10 @@ final class ScopedAccess {
     }
   }
 
-  /** A tenant's access to the data plane. */
+  /**
+   * A tenant's access to the data plane, which reports only the port problems and name servers of
+   * the tenant's scope.
+   */
   record ToNetwork(NetworkAccess whole, StateAccess state) implements NetworkAccess {
     @Override
     public @Nullable InetSocketAddress reach(Ip address, int port) {

@@ -14,14 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** Resolves tags with the logins with which nodes pull them. */
+/**
+ * Resolves image tags to digests using the registry credentials in service specs, which are also
+ * the credentials with which nodes pull the images.
+ */
 public final class ServiceLogins {
-  /** Registries lock a user out after many wrong passwords. */
+  /**
+   * The maximum number of logins to try, because registries lock a user out after many wrong
+   * passwords.
+   */
   private static final int MAX_LOGINS = 3;
 
   private ServiceLogins() {}
 
-  /** The logins of the specs that run a repository, as values of {@code X-Registry-Auth}. */
+  /**
+   * Returns the distinct registry logins of the specs that use the same repository as {@code
+   * image}, encoded as values of the {@code X-Registry-Auth} header.
+   */
   public static List<String> of(String image, Collection<ServiceSpec> specs) {
     return specs.stream()
         .filter(spec -> repository(spec.task().container().image()).equals(repository(image)))
@@ -40,7 +49,10 @@ public final class ServiceLogins {
         .replaceFirst("^(index\\.)?docker\\.io/(library/)?", "");
   }
 
-  /** Asks with each login until the registry takes one, and at last with the resolver's own. */
+  /**
+   * Resolves an image by trying each login in turn until the registry accepts one. If none is
+   * accepted, the resolver's own credentials are tried last.
+   */
   public static CompletionStage<Optional<ResolvedImage>> resolve(
       ImageResolver resolver, String image, List<String> logins) {
     if (logins.isEmpty()) {

@@ -5,11 +5,17 @@ import io.swarm4j.model.Service;
 import io.swarm4j.store.State;
 import java.util.List;
 
-/** Finds services by the names that their compose files have for them. */
+/**
+ * Finds services by the short names that they have in their compose files, without the stack
+ * prefix.
+ */
 public final class ServiceNames {
   private ServiceNames() {}
 
-  /** The service of that name, or else all that have it within their stacks. */
+  /**
+   * Returns the service with exactly this name if it exists, and otherwise all services that are
+   * named {@code <stack>_<name>} after their stack.
+   */
   public static List<Service> matching(State state, String name) {
     Service exact = state.serviceNamed(name);
     return exact != null

@@ -49,7 +49,10 @@ public final class SimulatedEngine
         SimulatedApplication,
         SimulatedPlatform.Factory,
         RegisterClient.Factory {
-  /** Room for a million tasks, and no part of the pools of overlays. */
+  /**
+   * The subnet of the simulated ingress network. It has room for a million tasks and does not
+   * overlap the address pools of overlay networks.
+   */
   private static final String INGRESS = "172.16.0.0/12";
 
   @Override
@@ -119,7 +122,10 @@ public final class SimulatedEngine
     return StoryPlatform.problems(view, confirmed, atRest);
   }
 
-  /** Release 2 brings a new singleton, and release 3 more shards. */
+  /**
+   * Adds the workers that a release of the simulated application declares to a node's description.
+   * Release 2 adds a singleton worker, and release 3 adds a shard.
+   */
   @Override
   public NodeDescription describe(NodeDescription member, int release) {
     List<ServiceSpec> specs = new ArrayList<>();

@@ -16,77 +16,101 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The facade's access to the state: reads, writes and watches. Thread-safe. */
+/**
+ * The interface through which the public API reads, writes and watches the swarm's state.
+ * Implementations are thread-safe.
+ */
 public interface StateAccess {
   /**
-   * The manager whose copy of the state is read.
+   * Returns the manager whose replica of the state this process reads.
    *
-   * @throws UnavailableException on a worker
+   * @throws UnavailableException if this node is a worker
    */
   Manager manager();
 
-  /** Has the leader run a request in a transaction. */
+  /** Submits a request, which is run in a transaction and committed by the leader. */
   <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request);
 
-  /** The newest state that is known here; does not wait. */
+  /**
+   * Returns the newest state that this process has, without blocking. The state may lag behind the
+   * leader's.
+   */
   default View known() {
     return manager().store().view();
   }
 
   /**
-   * The state with every change that was confirmed before the call; may wait for it.
+   * Returns a state that includes every change that was confirmed before this call. May block until
+   * the local replica has caught up.
    *
-   * @throws UnavailableException if no manager leads
+   * @throws UnavailableException if the swarm has no leader
    */
   default View view() {
     return known();
   }
 
-  /** Completes once {@link #known} holds every change that was confirmed before the call. */
+  /**
+   * Returns a stage that completes once {@link #known} includes every change that was confirmed
+   * before this call.
+   */
   default CompletionStage<?> caughtUp() {
     return CompletableFuture.completedFuture(null);
   }
 
   /**
-   * Whether a leader vouches for what {@link #known} says of nodes. Between two leaders, the state
-   * lists nodes as connected that were so to the earlier one.
+   * Returns whether the swarm has an established leader, so that the node statuses in {@link
+   * #known} can be trusted. During a leader change, the state still lists the nodes that were
+   * connected to the previous leader as connected.
    */
   default boolean isLed() {
     return true;
   }
 
-  /** The time by which the state is stamped; empty if that is the time of this process. */
+  /**
+   * Returns the current time on the clock that timestamps the state, or an empty optional if that
+   * is this process's own clock.
+   */
   default Optional<Instant> swarmTime() {
     return Optional.empty();
   }
 
-  /** Whether the manager of this process leads. */
+  /** Returns whether the manager in this process is the leader. */
   default boolean isLeading() {
     return manager().isLeading();
   }
 
-  /** What the manager of this process has done. */
+  /** Returns the activity counters of the store of the manager in this process. */
   default StoreCounts counts() {
     return manager().store().counts();
   }
 
-  /** New ids; only inside a request, which runs on a manager's loop. */
+  /**
+   * Returns the generator of new object ids. It may only be used inside a request, which runs on a
+   * manager's event loop.
+   */
   default Ids ids() {
     return manager().control().ids();
   }
 
-  /** Reports what changes in {@link #known}. */
+  /** Returns the feed of changes to the state that {@link #known} returns. */
   default ChangeFeed feed() {
     return manager().store().feed();
   }
 
-  /** Watches the committed changes that pass a filter. */
+  /**
+   * Subscribes a listener to the changes that are committed after revision {@code after} and match
+   * the filter.
+   */
   default AutoCloseable watch(
       long after, Predicate<Change> filter, Executor executor, ChangeFeed.Listener listener) {
     return feed().watch(after, filter, executor, listener);
   }
 
-  /** Watches all changes for a listener that starts afresh whenever it is lost. */
+  /**
+   * Subscribes a listener to all changes after revision {@code after}. If those changes are no
+   * longer retained, the listener is notified of the loss immediately and is expected to
+   * resynchronize.
+   */
   default AutoCloseable follow(long after, Executor executor, ChangeFeed.Listener listener) {
     return feed().follow(after, executor, listener);
   }

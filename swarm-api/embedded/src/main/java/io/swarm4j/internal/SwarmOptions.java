@@ -49,7 +49,7 @@ public record SwarmOptions(
     addedRuntimes = List.copyOf(addedRuntimes);
   }
 
-  /** Begins with the usual: no nodes, no network, nothing kept. */
+  /** Returns a builder with the default options: no nodes, no network and no data directory. */
   public static SwarmOptionsBuilder named(String name, Time time) {
     return SwarmOptionsBuilder.builder()
         .name(name)
@@ -67,7 +67,7 @@ public record SwarmOptions(
         .registry(ImageResolver.NONE);
   }
 
-  /** The host names of the first managers, which share the log. */
+  /** Returns the host names of the initial managers, which share the swarm's log. */
   public List<String> managers() {
     return nodes.stream()
         .filter(node -> node.role() == NodeRole.MANAGER)
@@ -75,7 +75,7 @@ public record SwarmOptions(
         .toList();
   }
 
-  /** What makes the runtime of a node; null for tasks in this JVM. */
+  /** Returns the factory for a node's runtime, or null if the node runs its tasks in this JVM. */
   public @Nullable RuntimeFactory runtimeFor(NodeOptions node) {
     return runtimeOf.getOrDefault(node.name(), runtime);
   }

@@ -4,22 +4,24 @@ import io.swarm4j.time.Time;
 import io.swarm4j.time.VirtualTime;
 
 /**
- * Runs work to completion on a thread of its own, even if the caller is interrupted; the work may
- * wait for the caller's thread to become free.
+ * Runs work to completion on a separate thread, even if the calling thread is interrupted. Because
+ * the work has its own thread, it can also wait for the calling thread to exit.
  */
 public final class Uninterruptibly {
   private Uninterruptibly() {}
 
   /**
-   * Does the work and waits for its end; a caller that is interrupted waits, too, and keeps the
-   * mark. On a thread whose name begins with {@code own}, which the work may have to end, it
-   * returns at once.
+   * Runs {@code work} on a new thread and waits for it to finish. If the caller is interrupted, it
+   * keeps waiting and its interrupt status is restored afterwards.
    *
-   * @param own how the names of the threads begin that belong to what is worked on
+   * <p>If the name of the calling thread begins with {@code own}, this method returns without
+   * waiting, because the work may have to stop that thread.
+   *
+   * @param own the name prefix of the threads that belong to the component being worked on
    */
   public static void run(Time time, String own, Runnable work) {
     if (time instanceof VirtualTime) {
-      work.run(); // there are no threads
+      work.run(); // Virtual time has no other threads.
       return;
     }
     Thread thread = time.newThreads(own + "end").newThread(work);

@@ -16,18 +16,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Awaits futures: by blocking in real time, by advancing the clock in virtual time. */
+/** Waits for futures, by blocking under real time and by advancing the clock under virtual time. */
 public record Waiting(Time time) {
   private static final Duration MAX_DURATION = Duration.ofMinutes(1);
 
-  /** The value of a stage that the engine itself completes soon. */
+  /**
+   * Waits for at most one minute for a stage that the swarm is expected to complete promptly, and
+   * returns its value.
+   */
   public <T> T join(CompletionStage<T> stage) {
     return join(stage, MAX_DURATION);
   }
 
   /**
-   * The value of a stage; fails with {@link UnavailableException} if it takes longer than {@code
-   * limit}.
+   * Waits for a stage and returns its value.
+   *
+   * @throws UnavailableException if the stage does not complete within {@code limit}, or the thread
+   *     is interrupted
    */
   public <T> T join(CompletionStage<T> stage, Duration limit) {
     UpdateCall.refuseBlocking();
@@ -58,7 +63,7 @@ public record Waiting(Time time) {
     return cause == null ? new UnavailableException(text) : new UnavailableException(text, cause);
   }
 
-  /** What has failed, without the wrappers that completion stages put around it. */
+  /** Returns the underlying cause of a failure by unwrapping any {@link CompletionException}s. */
   public static Throwable cause(Throwable failure) {
     Throwable cause = failure;
     while (cause instanceof CompletionException && cause.getCause() != null) {
@@ -76,7 +81,10 @@ public record Waiting(Time time) {
     return new UnavailableException("the swarm failed to handle the request: " + cause, failed);
   }
 
-  /** Shows, in the stack trace of a failure that arose on the engine's loop, who waited for it. */
+  /**
+   * Added as a suppressed exception to a failure that was thrown on an event loop, so that the
+   * failure's stack trace also shows the waiting caller.
+   */
   private static final class WaitedHere extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

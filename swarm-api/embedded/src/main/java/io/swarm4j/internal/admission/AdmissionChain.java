@@ -38,14 +38,23 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The admission of a manager: a request's own checks ({@link SpecValidator}), then the links, then
- * the quotas of scopes.
+ * Runs every user request through admission: first the request's own checks ({@link
+ * SpecValidator}), then the admission hooks, and finally the quotas and storage limits of scopes.
  *
- * <p>Links of users never run on the control loop. A request that has changed something which they
- * have not seen is dropped, reviewed elsewhere, and run again under their verdicts. Thread-safe.
+ * <p>User hooks may block, so they never run on the control loop. If a request changes an object in
+ * a way that the hooks have not reviewed, its transaction is discarded, the hooks review the change
+ * on other threads, and the request runs again with their verdicts. A slow hook therefore cannot
+ * stall the manager, at the price that a request may run several times and be overtaken by later
+ * requests.
+ *
+ * <p>The chain keeps the reviews in progress and recent results of writes forwarded by followers.
+ * This class is thread-safe.
  */
 public final class AdmissionChain implements AutoCloseable {
-  /** Reviews of one request; each further one means that another request came between. */
+  /**
+   * The maximum number of times that the hooks review one request. A review is repeated when a
+   * concurrent request has changed the reviewed objects.
+   */
   private static final int MAX_REVIEWS = 200;
 
   private final AdmissionHooks links;
@@ -55,16 +64,22 @@ public final class AdmissionChain implements AutoCloseable {
   private final ClusterVolumes volumes;
   private final StoredBytes bytes;
 
-  /** Each fails a review that is under way. */
+  /** One action for each review in progress, which fails that review when the chain is closed. */
   private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
-  /** The answers to forwarded writes by their numbers, for followers that send one again. */
+  /**
+   * The results of forwarded writes, keyed by write number, so that a write that a follower resends
+   * is not processed twice.
+   */
   private final Map<Long, CompletableFuture<Outcome>> answers = new ConcurrentHashMap<>();
 
-  /** Verdicts on forwarded writes: one that went stale during its review needs no second one. */
+  /**
+   * The hooks' verdicts on forwarded writes. If a write becomes stale during its review and the
+   * follower retries it, the verdict is reused.
+   */
   private final Map<Proposal, Proposal> ofFollowers = new ConcurrentHashMap<>();
 
-  /** Runs a request in a transaction, and keeps nothing of it if it throws. */
+  /** Runs a request in a transaction, and discards the request's writes if it throws. */
   public interface Runner<T, R> extends Function<Function<Transaction, T>, CompletionStage<R>> {}
 
   public AdmissionChain(SwarmOptions options, NetworkAccess planes, Loop timers) {
@@ -81,7 +96,10 @@ public final class AdmissionChain implements AutoCloseable {
             StateCapacity.of(time));
   }
 
-  /** Has {@code runner} run a request, as often as it takes to admit it. */
+  /**
+   * Runs a request with {@code runner}, and repeats it until the admission hooks have reviewed all
+   * of its changes.
+   */
   public <T, R> CompletionStage<R> submit(
       RequestContext context, Function<Transaction, T> request, Runner<T, R> runner) {
     if (links.isEmpty()) {
@@ -90,12 +108,18 @@ public final class AdmissionChain implements AutoCloseable {
     return new Passage<>(context, request, runner, new ConcurrentHashMap<>()).run(0);
   }
 
-  /** The same for a request of a node. */
+  /**
+   * Runs a request that a node has made through admission, taking the caller's identity from the
+   * current thread.
+   */
   public <T, R> CompletionStage<R> submit(Function<Transaction, T> request, Runner<T, R> runner) {
     return submit(RequestContext.capture(time), request, runner);
   }
 
-  /** The same for a plan, which runs its request before it returns. */
+  /**
+   * Runs the request of a dry run through admission. The {@code planner} must run the request
+   * synchronously.
+   */
   public <T, P> CompletionStage<P> plan(
       RequestContext context,
       Function<Transaction, T> request,
@@ -106,7 +130,10 @@ public final class AdmissionChain implements AutoCloseable {
         each -> CompletableFuture.supplyAsync(() -> planner.apply(each), Runnable::run));
   }
 
-  /** The same on the leader, for what a request did on another manager. */
+  /**
+   * Runs a write that a follower has forwarded through admission on the leader. If the follower
+   * resends the write during its review, the resent write shares the result of the first.
+   */
   public CompletionStage<Outcome> forwarded(
       Write write, Function<Transaction, Outcome> request, Runner<Outcome, Outcome> runner) {
     if (links.isEmpty() || write.changes().size() == 0) {
@@ -143,7 +170,10 @@ public final class AdmissionChain implements AutoCloseable {
     return answer;
   }
 
-  /** A command as the links admit it. */
+  /**
+   * Has the admission hooks review a command that is to be executed in a task, and returns the
+   * command with any changes that they made.
+   */
   public CompletionStage<ExecSpec> command(View state, Task task, ExecSpec spec) {
     String caller = Actor.current().isEmpty() ? spec.actor() : Actor.current();
     Proposal asked = new Proposal(caller, task.scope(), "exec", state.nameOf(task), null, spec);
@@ -151,7 +181,7 @@ public final class AdmissionChain implements AutoCloseable {
         .thenApply(left -> (ExecSpec) Objects.requireNonNull(left.get(0).after()));
   }
 
-  /** Whether there are links beyond the checks that every swarm has. */
+  /** Returns whether any admission hooks are configured. */
   public boolean hasLinks() {
     return !links.isEmpty();
   }
@@ -166,7 +196,10 @@ public final class AdmissionChain implements AutoCloseable {
     return result;
   }
 
-  /** What a link has changed passes the checks that the request's own spec has passed. */
+  /**
+   * Validates a service or network that an admission hook has changed, with the checks that the
+   * original spec has already passed.
+   */
   private void recheck(State whole, Change change) {
     State state = whole.in(change.latest().scope());
     if (change.after() instanceof Service service) {
@@ -186,7 +219,10 @@ public final class AdmissionChain implements AutoCloseable {
     return left;
   }
 
-  /** One request on its way through the chain. */
+  /**
+   * The admission of a single request, which alternates between running the request and having the
+   * hooks review its changes.
+   */
   private final class Passage<T, R> {
     private final RequestContext context;
     private final Function<Transaction, T> request;
@@ -215,7 +251,10 @@ public final class AdmissionChain implements AutoCloseable {
                       : CompletableFuture.failedFuture(failure));
     }
 
-    /** Built-in links answer within the turn, so requests keep their order. */
+    /**
+     * Runs the request in a transaction. If all hooks are built in, they are called synchronously
+     * within this transaction, so that requests keep their order.
+     */
     private T in(Transaction tx) {
       StoreTransaction whole = AdmissionRun.whole(tx);
       StoreTransaction.Savepoint start = links.areBuiltIn() ? whole.savepoint() : null;
@@ -268,7 +307,7 @@ public final class AdmissionChain implements AutoCloseable {
     }
   }
 
-  /** Fails the requests that wait for a link. */
+  /** Fails all requests that are waiting for an admission hook, and stops the hooks' threads. */
   @Override
   public void close() {
     waiting.forEach(Runnable::run);

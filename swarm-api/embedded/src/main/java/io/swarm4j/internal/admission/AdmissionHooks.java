@@ -25,13 +25,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the links of a manager in turn, until each has seen and accepted the specs that are to be
- * stored. Those of users run on threads of their own, within their time limits. Thread-safe.
+ * Calls a manager's admission hooks in turn until every hook has accepted the final form of the
+ * specs that are to be stored.
+ *
+ * <p>A hook may change a spec, in which case all other hooks review the spec again, up to a limited
+ * number of passes. User hooks run on a dedicated thread pool, and a hook that fails or exceeds its
+ * time limit causes the request to be rejected. The built-in {@link RestrictedProfile} runs on the
+ * calling thread.
+ *
+ * <p>This class keeps no state between reviews and is thread-safe.
  */
 final class AdmissionHooks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdmissionHooks.class);
 
-  /** Passes through the chain after which links that keep changing a spec refuse it. */
+  /**
+   * The maximum number of passes through all hooks. If the hooks still change the spec after that,
+   * the request is rejected.
+   */
   private static final int MAX_PASSES = 4;
 
   private static final Duration MAX_LIMIT = Duration.ofSeconds(20);
@@ -61,19 +71,28 @@ final class AdmissionHooks implements AutoCloseable {
     return links.isEmpty();
   }
 
-  /** Whether none is a user's code: {@link #review} then answers at once, on any thread. */
+  /**
+   * Returns whether all hooks are built in rather than user code. In that case {@link #review}
+   * completes synchronously and may be called on any thread.
+   */
   boolean areBuiltIn() {
     return links.stream().allMatch(RestrictedProfile.class::isInstance);
   }
 
-  /** The proposals as the links have left them, in the same order; fails if one is refused. */
+  /**
+   * Has all hooks review the proposals, and returns the proposals in the same order with any
+   * changes that the hooks made. The future fails if a hook rejects a proposal.
+   */
   CompletableFuture<List<Proposal>> review(List<Proposal> proposals, View state) {
     return from(0, 0, proposals, state);
   }
 
   /**
-   * @param step how many calls of links there were
-   * @param agreed how many links in a row have accepted the proposals as they are now
+   * Calls the next hook, and continues until all hooks in a row have accepted the proposals.
+   *
+   * @param step the number of hook calls made so far
+   * @param agreed the number of consecutive hooks that have accepted the proposals in their current
+   *     form
    */
   private CompletableFuture<List<Proposal>> from(
       int step, int agreed, List<Proposal> proposals, View state) {
@@ -101,7 +120,10 @@ final class AdmissionHooks implements AutoCloseable {
         .thenApply(answer -> answer.orElseThrow(() -> late(index, proposals, limit)));
   }
 
-  /** Virtual time stands still during the call, so that a run replays from its seed. */
+  /**
+   * Runs a hook call on a real thread and blocks until it returns or times out. Virtual time does
+   * not advance meanwhile, so that a simulation remains reproducible from its seed.
+   */
   private <T> CompletableFuture<Optional<T>> awaited(Duration limit, Callable<Optional<T>> call) {
     CompletableFuture<Optional<T>> answer = work.callUntilDone(call);
     try {
@@ -110,12 +132,15 @@ final class AdmissionHooks implements AutoCloseable {
       Thread.currentThread().interrupt();
       answer.completeExceptionally(stop);
     } catch (ExecutionException | TimeoutException failedOrLate) {
-      answer.complete(Optional.empty()); // a failure stays one
+      answer.complete(Optional.empty()); // This has no effect if the call has already failed.
     }
     return answer;
   }
 
-  /** The faults of all objects are reported together. */
+  /**
+   * Calls one hook for each proposal and returns the resulting proposals. The validation faults of
+   * all proposals are collected into a single exception.
+   */
   private List<Proposal> call(int index, List<Proposal> proposals, View state) {
     List<Proposal> left = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
@@ -140,7 +165,10 @@ final class AdmissionHooks implements AutoCloseable {
     return left;
   }
 
-  /** A tenant does not get the text of the failure, which may be about others. */
+  /**
+   * Logs an unexpected failure of a hook and returns the exception for the caller. A tenant is not
+   * shown the failure's message, which may contain data of other tenants.
+   */
   private static PermissionDeniedException failed(int index, Proposal proposal, Throwable failure) {
     String text = proposal + " is not admitted: admission link " + (index + 1) + " failed";
     LOG.warn("scope='{}': {}", proposal.scope(), text, failure);
