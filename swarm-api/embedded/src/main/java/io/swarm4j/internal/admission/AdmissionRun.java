@@ -27,8 +27,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a request under the verdicts that the links have given so far. It reads what the
- * request did from the transaction's journal, so no entrance has to call it.
+ * A single execution of a request, using the verdicts that the admission hooks have given so far.
+ *
+ * <p>After the request has run, this class reads its changes from the transaction's journal, so
+ * that API methods cannot bypass admission and need not invoke it explicitly. If a change has no
+ * verdict yet, the execution is aborted with {@link Pending}, and {@link AdmissionChain} runs the
+ * request again after the review.
+ *
+ * <p>An instance is confined to the thread that runs the request, and is available to the request
+ * through a thread-local variable.
  */
 public final class AdmissionRun {
   private static final ThreadLocal<AdmissionRun> CURRENT = new ThreadLocal<>();
@@ -38,10 +45,16 @@ public final class AdmissionRun {
   private final Map<Proposal, Proposal> verdicts;
   private final Set<Proposal> open = new LinkedHashSet<>();
 
-  /** Verdicts that the request has asked for, and written itself. */
+  /**
+   * The verdicts that the request obtained from {@link #admitted} and has therefore already applied
+   * to its writes.
+   */
   private final Set<Proposal> taken = new HashSet<>();
 
-  /** Ends a run that has proposals without a verdict; the transaction drops what it wrote. */
+  /**
+   * Thrown to abort a request whose changes the admission hooks have not reviewed yet. The
+   * request's writes are discarded.
+   */
   static final class Pending extends SwarmException implements Provisional {
     private static final long serialVersionUID = 1L;
     final transient List<Proposal> proposals;
@@ -55,7 +68,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * @param ofRecords whether any link looks at records
+   * Creates the context for one execution of a request.
+   *
+   * @param ofRecords whether the hooks must also review changes to users' stored records
    */
   AdmissionRun(String caller, Map<Proposal, Proposal> verdicts, boolean ofRecords) {
     this.ofRecords = ofRecords;
@@ -64,8 +79,8 @@ public final class AdmissionRun {
   }
 
   /**
-   * The spec that the links make of the one that the running request asks for; that one while they
-   * have not seen it. Only a request that decides something by the spec needs this.
+   * Returns the service spec as the admission hooks have changed it, or {@code wanted} if they have
+   * not reviewed it yet. A request needs this method only if its logic depends on the final spec.
    */
   static ServiceSpec admitted(State state, @Nullable Service present, ServiceSpec wanted) {
     AdmissionRun review = CURRENT.get();
@@ -90,8 +105,9 @@ public final class AdmissionRun {
   }
 
   /**
-   * Whether a network, secret or config is what a request for it would store: that has its spec, or
-   * the links would make that spec of it.
+   * Returns whether applying the spec {@code wanted} would leave an existing network, secret or
+   * config unchanged. That is the case if the object already has this spec, or if the admission
+   * hooks change {@code wanted} into the object's spec.
    */
   public static boolean wouldBecome(Object wanted, StoreObject present) {
     AdmissionRun review = CURRENT.get();
@@ -104,16 +120,17 @@ public final class AdmissionRun {
     Proposal verdict = review.verdicts.get(asked);
     if (verdict == null) {
       review.open.add(asked);
-      return true; // for this run, which is dropped
+      // The result is irrelevant, because this run is discarded and repeated after the review.
+      return true;
     }
     return stored.equals(verdict);
   }
 
   /**
-   * Runs a request, and has its writes follow the verdicts.
+   * Runs a request, and rewrites the objects that it wrote according to the hooks' verdicts.
    *
-   * @param recheck checks an object that a link has changed
-   * @throws Pending if the links have not seen all that it did
+   * @param recheck validates an object that a hook has changed
+   * @throws Pending if the request made a change that the hooks have not reviewed
    */
   <T> T run(StoreTransaction tx, Supplier<T> request, BiConsumer<State, Change> recheck) {
     int start = tx.size();
@@ -147,7 +164,10 @@ public final class AdmissionRun {
     return asStored(result, changed);
   }
 
-  /** A service that keeps its spec after all gets no new version of it. */
+  /**
+   * Returns the changed object with a hook's verdict applied. If the verdict restores a service's
+   * previous spec, the previous service is returned, so that no new spec version is created.
+   */
   private static StoreObject following(Proposal verdict, Change change) {
     return change.before() instanceof Service before
             && change.after() instanceof Service after
@@ -157,7 +177,7 @@ public final class AdmissionRun {
         : verdict.appliedTo(change.latest());
   }
 
-  @SuppressWarnings("unchecked") // the same id leads to an object of the same type
+  @SuppressWarnings("unchecked") // Objects with the same id have the same type.
   private static <T> T asStored(T result, List<Change> changed) {
     for (Change change : changed) {
       if (result instanceof StoreObject object && object.id().equals(change.id())) {
@@ -167,7 +187,10 @@ public final class AdmissionRun {
     return result;
   }
 
-  /** One change for each object but tasks that was written since the journal had a length. */
+  /**
+   * Returns the net change of each object, other than tasks, that the transaction has written from
+   * journal position {@code start} onwards.
+   */
   static List<Change> changesSince(StoreTransaction tx, int start) {
     Map<Id, Change> net = new LinkedHashMap<>();
     for (Change change : tx.journal().subList(start, tx.size())) {
@@ -180,7 +203,9 @@ public final class AdmissionRun {
         .toList();
   }
 
-  /** The transaction of the store behind the one that a request gets. */
+  /**
+   * Returns the store's underlying transaction for a transaction that may be confined to a scope.
+   */
   static StoreTransaction whole(Transaction tx) {
     return (StoreTransaction) Confinement.whole(tx);
   }

@@ -16,16 +16,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the due times of schedules as {@code crontab} does, also where clocks are changed. */
+/**
+ * Computes the due times of job schedules as {@code crontab} does, including its handling of
+ * daylight saving transitions.
+ */
 public enum CronCalendar implements JobCalendar {
   INSTANCE;
 
   private static final Logger LOG = LoggerFactory.getLogger(CronCalendar.class);
 
-  /** No daylight saving puts a clock forward or back by more. */
+  /** An upper bound on how far a daylight saving transition shifts the clock. */
   private static final Duration MAX_SHIFT = Duration.ofHours(3);
 
-  /** Changes of the clock that are searched for a time that it does not skip. */
+  /**
+   * The maximum number of time zone transitions to search past when looking for a matching time.
+   */
   private static final int MAX_TRANSITIONS = 200;
 
   @Override
@@ -56,7 +61,10 @@ public enum CronCalendar implements JobCalendar {
     return shown == null ? null : reached(shown, zone);
   }
 
-  /** A schedule that cannot be read is never due: it must not stop the other jobs. */
+  /**
+   * Parses a stored schedule, or logs a warning and returns null if it is malformed. A malformed
+   * schedule must not prevent other jobs from running.
+   */
   private static @Nullable CronExpression stored(JobSchedule schedule) {
     try {
       return new CronExpression(schedule.cron());
@@ -66,14 +74,20 @@ public enum CronCalendar implements JobCalendar {
     }
   }
 
-  /** Whether a job runs whenever the clock shows a matching time, however the clock is changed. */
+  /**
+   * Returns whether the schedule describes an interval rather than fixed times of day. An interval
+   * job runs whenever the local time matches, with no adjustment for daylight saving transitions.
+   */
   private static boolean runsAtIntervals(JobSchedule schedule, CronExpression times) {
     String[] fields = schedule.cron().trim().split("\\s+");
     return times.hasAllHours()
         || Stream.of(fields).limit(fields.length - 3).anyMatch(time -> time.startsWith("*"));
   }
 
-  /** The first instant after another at which the clock shows a matching time. */
+  /**
+   * Returns the first instant after {@code after} at which the local time matches the expression,
+   * or null if there is none.
+   */
   private static @Nullable Instant nextShown(CronExpression times, ZoneRules zone, Instant after) {
     Instant from = after.plusNanos(1);
     for (int i = 0; i < MAX_TRANSITIONS; i++) {
@@ -88,7 +102,10 @@ public enum CronCalendar implements JobCalendar {
     return null;
   }
 
-  /** The last instant up to another at which the clock showed a matching time. */
+  /**
+   * Returns the last instant at or before {@code upTo} at which the local time matched the
+   * expression, or null if there is none.
+   */
   private static @Nullable Instant lastShown(CronExpression times, ZoneRules zone, Instant upTo) {
     Instant to = upTo;
     for (int i = 0; i < MAX_TRANSITIONS; i++) {
@@ -104,15 +121,19 @@ public enum CronCalendar implements JobCalendar {
   }
 
   /**
-   * When the clock first shows a time or, if it skips it, when it does so: a job of that hour runs
-   * right then, and one of an hour that comes twice runs once.
+   * Returns the first instant at which the clock reaches a local time. If a daylight saving
+   * transition skips that time, returns the instant of the transition. A job in a skipped hour
+   * therefore runs at the transition, and a job in a repeated hour runs only once.
    */
   private static Instant reached(LocalDateTime shown, ZoneId zone) {
     ZoneOffsetTransition change = zone.getRules().getTransition(shown);
     return change != null && change.isGap() ? change.getInstant() : shown.atZone(zone).toInstant();
   }
 
-  /** What is wrong with an expression in a swarm of a feature level; empty if nothing is. */
+  /**
+   * Validates the cron expression of a schedule for a swarm with the given feature level. Returns
+   * the faults, or an empty list if the expression is valid.
+   */
   public static List<Fault> faults(JobSchedule schedule, int featureLevel) {
     try {
       return new CronExpression(schedule.cron()).needsLevel3() && featureLevel < 3

@@ -15,18 +15,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The five fields of a line of {@code crontab}, as sets of values. Reading takes linear time, and a
- * search does not depend on the length of the text.
+ * A parsed cron expression with five or six fields. Parsing takes linear time, and the cost of
+ * finding a matching time does not depend on the length of the expression.
  *
- * <p>Beyond {@code crontab}, it reads what earlier versions accepted and may have stored: {@code
- * 5/20} and {@code /20}, which run to the end of the field, and alternatives as in {@code 0|30 9|12
- * * * *}, which is 9:00 and 12:30.
+ * <p>Five fields are interpreted as in {@code crontab}. In addition, the parser supports forms that
+ * earlier versions accepted and may have stored. The steps {@code 5/20} and {@code /20} run to the
+ * end of the field's range. Alternatives are separated by a bar, so {@code 0|30 9|12 * * *} means
+ * 9:00 and 12:30.
  *
- * <p>Six fields are read as Spring reads them: the first is the second, a date must match both day
- * fields, the week begins on Monday, and there are {@code ?} and the {@link RelativeDays}.
+ * <p>Six fields are interpreted as in Spring. The first field is the second, a date must match both
+ * day fields, the week begins on Monday, and {@code ?} and the {@link RelativeDays} forms are
+ * supported.
+ *
+ * <p>Instances do not change after construction and may be used on any thread.
  */
 public final class CronExpression {
-  /** The longest wait for a date that exists: 29 February on a given weekday, across 2100. */
+  /**
+   * The number of years to search for a match. The rarest possible date is 29 February on a given
+   * weekday, whose longest gap spans the year 2100.
+   */
   private static final int SEARCHED_YEARS = 41;
 
   private static final int SUNDAY = 7;
@@ -51,9 +58,11 @@ public final class CronExpression {
   }
 
   /**
-   * A set of values for each field, as bits.
+   * One alternative of a cron expression, with the matching values of each field stored as a bit
+   * set.
    *
-   * @param bothDays whether a date must match both day fields, or one of them
+   * @param bothDays true if a date must match both the day of the month and the day of the week,
+   *     false if either is enough
    */
   private record Times(
       long seconds,
@@ -74,7 +83,10 @@ public final class CronExpression {
       return bothDays ? day && inWeek : day || inWeek;
     }
 
-    /** Skips the largest unit that does not match, until all do. */
+    /**
+     * Returns the nearest matching time from {@code start} in the given direction (1 or -1), or
+     * null if there is none. Each step skips the largest time unit that does not match.
+     */
     @Nullable LocalDateTime search(LocalDateTime start, int direction) {
       LocalDateTime time = start;
       while (Math.abs(time.getYear() - start.getYear()) <= SEARCHED_YEARS) {
@@ -120,9 +132,10 @@ public final class CronExpression {
   private boolean needsLevel3;
 
   /**
-   * Reads five or six fields.
+   * Parses an expression with five or six fields.
    *
-   * @throws IllegalArgumentException with what was expected of the entry that is wrong
+   * @throws IllegalArgumentException if an entry is invalid; the message describes what was
+   *     expected
    */
   CronExpression(String cron) {
     sixFields = cron.trim().split("\\s+").length == Field.values().length;
@@ -151,7 +164,10 @@ public final class CronExpression {
             .toList();
   }
 
-  /** The values of a field in each of {@code count} alternatives. */
+  /**
+   * Parses one field and returns its values for each of the expression's {@code count}
+   * alternatives. A field without {@code |} has the same values in all alternatives.
+   */
   private List<Values> alternatives(Field field, String text, int count) {
     List<Values> all = Stream.of(text.split("\\|", -1)).map(each -> list(field, each)).toList();
     if (all.size() != 1 && all.size() != count) {
@@ -160,28 +176,34 @@ public final class CronExpression {
     return all.size() == 1 ? Collections.nCopies(count, all.get(0)) : all;
   }
 
-  /** The number of entries in all lists of an expression, without reading them. */
+  /** Counts the list entries in all fields of a cron expression without parsing them. */
   public static int entries(String cron) {
     return cron.trim().split("\\s+").length
         + (int) cron.chars().filter(c -> c == ',' || c == '|').count();
   }
 
-  /** Whether it matches in each hour of a day, however that is written. */
+  /**
+   * Returns whether the expression matches in all 24 hours of the day, regardless of how the hour
+   * field is written.
+   */
   boolean hasAllHours() {
     return alternatives.stream().allMatch(times -> Long.bitCount(times.hours) == 24);
   }
 
-  /** Whether it has a form that managers of 0.2.0 cannot read. */
+  /** Returns whether the expression uses syntax that managers of version 0.2.0 cannot parse. */
   boolean needsLevel3() {
     return needsLevel3;
   }
 
-  /** The first matching second after a time; null if there is none, as for 31 February. */
+  /**
+   * Returns the first matching second after {@code time}, or null if the expression never matches,
+   * as for 31 February.
+   */
   @Nullable LocalDateTime after(LocalDateTime time) {
     return search(time.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1), 1);
   }
 
-  /** The last matching second before a time; null if there is none. */
+  /** Returns the last matching second before {@code time}, or null if there is none. */
   @Nullable LocalDateTime before(LocalDateTime time) {
     return search(time.minusNanos(1).truncatedTo(ChronoUnit.SECONDS), -1);
   }
@@ -212,7 +234,10 @@ public final class CronExpression {
     return new Values(values, list.startsWith("*"), relative);
   }
 
-  /** Null if an entry is none with {@code L}, {@code W} or {@code #}. */
+  /**
+   * Parses a day entry that uses {@code L}, {@code W} or {@code #}. Returns null for any other
+   * entry.
+   */
   private @Nullable RelativeDays relative(Field field, String entry) {
     String text = entry.toUpperCase(Locale.ROOT);
     String stem = text.substring(0, Math.max(0, text.length() - 1));
@@ -258,10 +283,12 @@ public final class CronExpression {
     if (dash >= 0) {
       from = value(field, range.substring(0, dash), entry);
       to = value(field, range.substring(dash + 1), entry);
-      if (field == Field.WEEKDAY) { // Sunday is both the first day and the last
+      // Sunday can be both the first day (0) and the last day (7) of a range.
+      if (field == Field.WEEKDAY) {
         boolean fromSun = from == 0 && Character.isLetter(range.charAt(0));
         boolean toSun = to == 0 && Character.isLetter(range.charAt(dash + 1));
-        needsLevel3 |= (fromSun ? SUNDAY : from) > (toSun ? SUNDAY : to); // 0.2.0 took sun for 7
+        // Version 0.2.0 always parsed "sun" as 7.
+        needsLevel3 |= (fromSun ? SUNDAY : from) > (toSun ? SUNDAY : to);
         from = from == SUNDAY && to < SUNDAY ? 0 : from;
         to = to == 0 && from > 0 ? SUNDAY : to;
       }
@@ -275,7 +302,10 @@ public final class CronExpression {
       int start = value(field, range, entry);
       if (field != Field.WEEKDAY) {
         from = start;
-      } else if (sixFields) { // only the number 0 is the Sunday before the week
+        // Only the number 0 means the Sunday before Monday. The name "sun" means the last day of
+        // the
+        // week.
+      } else if (sixFields) {
         from = start == 0 && Character.isLetter(range.charAt(0)) ? SUNDAY : start;
       } else {
         from = start % SUNDAY;
@@ -288,7 +318,10 @@ public final class CronExpression {
     return values;
   }
 
-  /** A number, or an English name in full or by its first three letters; Sunday is 0. */
+  /**
+   * Parses a field value, which is a number or an English month or weekday name of at least three
+   * letters. The name of Sunday is returned as 0.
+   */
   private int value(Field field, String text, String entry) {
     List<Enum<?>> names =
         field == Field.MONTH
@@ -309,7 +342,7 @@ public final class CronExpression {
     return value;
   }
 
-  /** Negative for what is no number. */
+  /** Parses an integer, or returns -1 if the text is not a number. */
   private static int number(String text) {
     try {
       return Integer.parseInt(text);

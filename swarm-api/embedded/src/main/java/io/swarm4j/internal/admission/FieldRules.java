@@ -25,17 +25,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An allow-list over the components of spec records. A component without a rule must not be set.
+ * An allow-list for the components of spec records. A spec is rejected if it sets a component that
+ * has no rule.
  *
- * @param <C> what rules know beside the value
+ * @param <C> the type of the context that rules receive in addition to the value
  */
 final class FieldRules<C> {
-  /** The specs that are judged. */
+  /** The spec types that the rules are applied to. */
   static final List<Class<?>> SPECS =
       List.of(
           ServiceSpec.class, NetworkSpec.class, SecretSpec.class, ConfigSpec.class, ExecSpec.class);
 
-  /** Records that are judged as a whole. */
+  /** Record types that are checked as a single value, without descending into their components. */
   private static final Set<Class<?>> VALUES = Set.of(Payload.class, Ip.class, Subnet.class);
 
   private final Map<String, Rule<C>> rules = new HashMap<>();
@@ -43,28 +44,37 @@ final class FieldRules<C> {
 
   private record Rule<C>(BiPredicate<C, Object> allows, Function<C, String> accepted) {}
 
-  /** Hears of a value that is not allowed. */
+  /** Receives each value that a rule rejects. */
   interface Refusals {
     void refuse(String path, Object value, String accepted);
   }
 
-  /** Allows any value in some components; records within them have rules of their own. */
+  /**
+   * Allows any value for the space-separated {@code components} of a record type. Records nested in
+   * these components are still checked against their own rules.
+   */
   FieldRules<C> open(Class<?> type, String components) {
     return when(type, components, Object.class, value -> true, "");
   }
 
-  /** Allows no value. */
+  /** Forbids setting the space-separated {@code components} of a record type. */
   FieldRules<C> closed(Class<?> type, String components, String accepted) {
     return when(type, components, Object.class, value -> false, accepted);
   }
 
-  /** Allows some values; of a collection each element is judged, of a map each entry. */
+  /**
+   * Allows the values that match a predicate for the space-separated {@code components} of a record
+   * type. The predicate is applied to each element of a collection and to each entry of a map.
+   */
   <V> FieldRules<C> when(
       Class<?> type, String components, Class<V> kind, Predicate<V> allows, String accepted) {
     return given(type, components, kind, (context, value) -> allows.test(value), any -> accepted);
   }
 
-  /** The same for a rule that needs the context. */
+  /**
+   * Allows the values that match a predicate, like {@link #when}, but also passes the context to
+   * the predicate and to the function that describes the accepted values.
+   */
   <V> FieldRules<C> given(
       Class<?> type,
       String components,
@@ -76,7 +86,7 @@ final class FieldRules<C> {
     return this;
   }
 
-  /** The components that have a rule, as {@link #key} names them. */
+  /** Returns the names of all components that have a rule, in the format of {@link #key}. */
   Set<String> decided() {
     return rules.keySet();
   }
@@ -86,9 +96,10 @@ final class FieldRules<C> {
   }
 
   /**
-   * Judges all that is set in a spec.
+   * Checks every component that is set in a spec, and reports the rejected values to {@code
+   * refusals}.
    *
-   * @param opened paths that are not judged
+   * @param opened the paths of fields that are exempt from the check
    */
   void check(C context, Record spec, Set<String> opened, Refusals refusals) {
     new Walk(context, opened, refusals).record(spec, "", spec.getClass().getSimpleName());
@@ -106,8 +117,11 @@ final class FieldRules<C> {
     }
 
     /**
-     * @param place the path within the spec, with indexes
-     * @param path the same from the spec's type on, without indexes
+     * Checks each component of a record that is set.
+     *
+     * @param place the record's path within the spec, including list indexes, for error messages
+     * @param path the record's path starting with the spec's type name and without indexes, for
+     *     matching exempt fields
      */
     void record(Record record, String place, String path) {
       for (RecordComponent field : record.getClass().getRecordComponents()) {
@@ -137,7 +151,10 @@ final class FieldRules<C> {
     }
   }
 
-  /** The components of a record that are set. */
+  /**
+   * Returns the values of a record's components, omitting those that are null, zero, false or
+   * empty.
+   */
   static Stream<Object> values(Record record) {
     return Stream.of(record.getClass().getRecordComponents())
         .flatMap(field -> Stream.ofNullable(read(field, record)))
@@ -156,7 +173,10 @@ final class FieldRules<C> {
     }
   }
 
-  /** Every field of the specs, by its path without indexes; variants share one path. */
+  /**
+   * Returns every field of the spec types, keyed by its path without list indexes. Fields of
+   * different subtypes of a sealed interface can share a path.
+   */
   static Map<String, List<RecordComponent>> paths() {
     Map<String, List<RecordComponent>> paths = new TreeMap<>();
     SPECS.forEach(spec -> collect(spec, spec.getSimpleName(), paths));

@@ -13,21 +13,33 @@ import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 
-/** Tells whether the heap is too full to store more. Thread-safe. */
+/**
+ * Rejects requests that would enlarge the state while the manager's heap is nearly full. This class
+ * is thread-safe.
+ */
 final class HeapGuard {
   private static final double MAX_FOR_SCOPES = 0.8;
 
-  /** The operator still has room when tenants are refused. */
+  /**
+   * The fraction of the heap above which the operator's requests are rejected. It is higher than
+   * the limit for tenants, so that the operator can still act when tenants are rejected.
+   */
   private static final double MAX_FOR_OPERATOR = 0.9;
 
   private static final double NEARLY_EMPTY = 0.125;
 
   private static final Duration COLLECTION_INTERVAL = Duration.ofSeconds(10);
 
-  /** After this much growth, the result of the last collection is outdated. */
+  /**
+   * The growth in heap usage, as a fraction, after which the measurement from the last forced
+   * garbage collection is considered stale.
+   */
   private static final double MAX_DRIFT = 0.05;
 
-  /** An application may fill the heap by itself. Its swarm can then still grow by this much. */
+  /**
+   * The number of bytes by which the state may still grow while the heap is full. The embedding
+   * application may have filled the heap with its own data.
+   */
   private static final long ALLOWANCE = Runtime.getRuntime().maxMemory() / 200;
 
   private final Time time;
@@ -38,7 +50,9 @@ final class HeapGuard {
   private long grownWhileFull;
 
   /**
-   * @param usage the share of the space for long-lived objects that is taken, garbage included
+   * Creates a guard.
+   *
+   * @param usage supplies the used fraction of the heap's old generation, including garbage
    */
   HeapGuard(Time time, DoubleSupplier usage, Runnable collector) {
     this.time = time;
@@ -46,13 +60,19 @@ final class HeapGuard {
     this.collector = collector;
   }
 
-  /** One that never refuses on virtual time, where a run must follow from its seed. */
+  /**
+   * Returns a guard for this JVM's heap. Under virtual time the guard never rejects a request, so
+   * that a simulation depends only on its seed.
+   */
   static HeapGuard of(Time time) {
     return new HeapGuard(
         time, time instanceof VirtualTime ? () -> 0 : HeapGuard::usage, System::gc);
   }
 
-  /** A heap that is nearly empty needs no look at its pools, for which JMX would have to start. */
+  /**
+   * Returns the used fraction of the heap. The memory pools are not inspected while the heap is
+   * nearly empty, which avoids starting JMX.
+   */
   private static double usage() {
     Runtime jvm = Runtime.getRuntime();
     double ofHeap = (double) (jvm.totalMemory() - jvm.freeMemory()) / jvm.maxMemory();
@@ -60,9 +80,10 @@ final class HeapGuard {
   }
 
   /**
-   * Refuses a request that makes the state larger if there is no room.
+   * Throws a {@link ConflictException} if the heap is too full for a request that enlarges the
+   * state.
    *
-   * @param growth in bytes; asked only if the heap is full
+   * @param growth supplies the growth of the state in bytes; called only if the heap is full
    */
   synchronized void requireRoom(String scope, LongSupplier growth) {
     double max = scope.isEmpty() ? MAX_FOR_OPERATOR : MAX_FOR_SCOPES;
@@ -81,7 +102,7 @@ final class HeapGuard {
     if (live < 0
         || time.nanoTime() - collectedAt > COLLECTION_INTERVAL.toNanos()
         || (live < max && used > live + MAX_DRIFT)) {
-      collector.run(); // garbage must not cause a refusal
+      collector.run(); // Collect first, so that garbage does not cause a rejection.
       collectedAt = time.nanoTime();
       live = usage.getAsDouble();
     }
@@ -96,9 +117,12 @@ final class HeapGuard {
             + " secrets or records, or have the operator give the managers a larger heap");
   }
 
-  /** The heap's pools for long-lived objects, looked up at first use. */
+  /** Lazily looks up the heap's memory pools for long-lived objects. */
   private static final class Pools {
-    /** For the copies of a large request, where that pool can take the whole heap. */
+    /**
+     * The bytes reserved for temporary copies of a large request. This matters for garbage
+     * collectors whose old generation can grow to the whole heap.
+     */
     private static final long HEADROOM = HeapShare.of(6, 0, 24 << 20);
 
     private static final List<MemoryPoolMXBean> TENURED =

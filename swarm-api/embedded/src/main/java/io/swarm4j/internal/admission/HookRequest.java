@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** A proposal during one call of one link. */
+/**
+ * The {@link Request} that is passed to one call of an admission hook. It wraps a {@link Proposal}
+ * and records the hook's changes.
+ */
 final class HookRequest implements Request {
   private final View state;
   private Proposal proposal;
@@ -18,7 +21,7 @@ final class HookRequest implements Request {
     this.state = state;
   }
 
-  /** As the link has left it. */
+  /** Returns the proposal, including any changes that the hook has made. */
   Proposal proposal() {
     return proposal;
   }

@@ -23,9 +23,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The digests that tags stand for: asked for before a transaction, and written into specs within
- * it. An image that cannot be asked for keeps its tag, as in Docker, and each node pulls what it
- * finds then.
+ * The digests that image tags resolved to. The digests are fetched from the registries before a
+ * transaction starts, and written into service specs within the transaction.
+ *
+ * <p>As in Docker, an image whose tag cannot be resolved keeps the tag, and each node pulls
+ * whichever version the tag refers to at that time.
  */
 public final class ImagePins {
   private static final Logger LOG = LoggerFactory.getLogger(ImagePins.class);
@@ -37,7 +39,10 @@ public final class ImagePins {
     this.found = found;
   }
 
-  /** Continues with the digests of what these specs run; at once if there is no resolver. */
+  /**
+   * Resolves the image tags of the specs and then calls {@code next} with the digests. If no
+   * resolver is configured, {@code next} is called immediately.
+   */
   public static <T> CompletionStage<T> ask(
       ImageResolver resolver,
       Collection<ServiceSpec> specs,
@@ -47,7 +52,10 @@ public final class ImagePins {
         : ask(resolver, specs).thenCompose(next);
   }
 
-  /** Asks for what these specs run and does not have a digest yet. Never fails. */
+  /**
+   * Resolves the image tags of all specs whose image has no digest yet. The stage never fails,
+   * because a tag that cannot be resolved is logged and skipped.
+   */
   public static CompletionStage<ImagePins> ask(
       ImageResolver resolver, Collection<ServiceSpec> specs) {
     TreeSet<String> tags = new TreeSet<>();
@@ -79,9 +87,10 @@ public final class ImagePins {
   }
 
   /**
-   * The spec with the digest of its image.
+   * Returns the spec with its image pinned to the resolved digest.
    *
-   * @param present the spec before; its digest stays if the tag could not be resolved
+   * @param present the service's current spec, whose digest is kept if the same tag could not be
+   *     resolved now; null for a new service
    */
   public ServiceSpec pin(ServiceSpec spec, @Nullable ServiceSpec present) {
     String image = image(spec);

@@ -5,15 +5,16 @@ import io.swarm4j.model.Node;
 import io.swarm4j.model.Node.NodeRole;
 import io.swarm4j.store.State;
 
-/** Refuses to take a manager away where the others could decide nothing any more. */
+/** Rejects the demotion or removal of a manager if the remaining managers would have no quorum. */
 public final class ManagerQuorum {
   private ManagerQuorum() {}
 
   /**
-   * Rule of Docker: of the managers that are left, a majority must be in reach. One that has not
-   * said yet where it is found does not take part, and does not count.
+   * Checks that a majority of the managers other than {@code leaving} is reachable, as Docker
+   * requires. A manager that has not reported its address yet is not a Raft member and is not
+   * counted.
    *
-   * @throws ConflictException with the numbers
+   * @throws ConflictException if the quorum would be lost, or if no manager would remain
    */
   public static void requireWithout(State state, Node leaving) {
     int left = 0;

@@ -14,27 +14,31 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a network has to fit into.
+ * The constraints that hosts and data planes place on the swarm's networks.
  *
- * @param foreignRoutes ranges that belong to others, such as the networks of the hosts
- * @param planes data planes that came with the runtimes of nodes
- * @param carried the only ranges that the user-space data plane has addresses of; empty where
- *     another one carries the traffic, or none
+ * @param foreignRoutes address ranges that are in use outside the swarm, such as the networks of
+ *     the hosts
+ * @param planes the data planes that the nodes' runtimes provide
+ * @param carried the only address ranges that the user-space data plane supports; empty if another
+ *     data plane or no data plane is used
  */
 public record NetworkSurroundings(
     List<Subnet> foreignRoutes, List<NodeNetwork> planes, List<Subnet> carried) {
   public static final NetworkSurroundings NONE =
       new NetworkSurroundings(List.of(), List.of(), List.of());
 
-  /** The same with the user-space data plane. */
+  /**
+   * Returns a copy for a swarm whose user-space data plane supports only the given address ranges.
+   */
   public NetworkSurroundings withCarried(List<Subnet> ranges) {
     return new NetworkSurroundings(foreignRoutes, planes, ranges);
   }
 
   /**
-   * Why a network cannot be.
+   * Returns the reasons why a network cannot have the given spec, or an empty list if the spec is
+   * acceptable.
    *
-   * @param self the network that is changed; null for a new one
+   * @param self the id of the network that is being changed, or null for a new network
    */
   public List<Fault> check(State state, NetworkSpec spec, @Nullable NetworkId self) {
     List<Fault> faults = new ArrayList<>(SubnetConflicts.check(state, spec, self, foreignRoutes));
@@ -46,7 +50,8 @@ public record NetworkSurroundings(
       notCarried(spec, faults);
     }
     if (!planes.isEmpty() && !state.confinedTo().isEmpty() && !spec.pools().isEmpty()) {
-      // A node takes an address of the subnet for its own, and no other scope could have it.
+      // A scope may not choose its subnet, because nodes take an address in that subnet for
+      // themselves, and no other scope could then use the address.
       faults.add(
           new Fault(
               Fault.Code.UNSUPPORTED,
@@ -58,9 +63,10 @@ public record NetworkSurroundings(
   }
 
   /**
-   * What becomes of a stack's network: one of a named scope, or one whose subnets the user-space
-   * data plane cannot carry, gets the next free one. Stack files name subnets out of habit, and
-   * everything in them finds everything else by name.
+   * Returns the spec to use for a network of a stack. The requested subnets are dropped in favor of
+   * a free subnet if the network belongs to a named scope, or if the user-space data plane does not
+   * support them. This is acceptable because stack files often specify subnets out of habit, while
+   * their services find each other by name.
    */
   public NetworkSpec ofStack(State state, NetworkSpec spec) {
     List<Fault> faults = new ArrayList<>();
@@ -70,7 +76,7 @@ public record NetworkSurroundings(
     return faults.isEmpty() && state.confinedTo().isEmpty() ? spec : spec.withPools(List.of());
   }
 
-  /** What the author of a network should know whose subnet became another. */
+  /** Returns the warning for a network that gets a different subnet than its spec requested. */
   public static String otherSubnet(State state, NetworkSpec wanted) {
     return "network "
         + wanted.name()
@@ -81,7 +87,10 @@ public record NetworkSurroundings(
         + "; the network gets the next free one";
   }
 
-  /** What the author of a network should know who asks for more than its data plane does. */
+  /**
+   * Returns a warning if the network is internal but the data plane cannot block its outbound
+   * traffic.
+   */
   public Optional<String> shortfall(NetworkSpec spec) {
     return spec.internal() && !carried.isEmpty()
         ? Optional.of(
@@ -92,7 +101,10 @@ public record NetworkSurroundings(
         : Optional.empty();
   }
 
-  /** Elsewhere the addresses of its tasks are those of other machines, and names led there. */
+  /**
+   * Adds a fault for each subnet that the user-space data plane does not support. Task addresses in
+   * such a subnet would belong to other machines, and DNS would send clients to those machines.
+   */
   private void notCarried(NetworkSpec spec, List<Fault> faults) {
     for (int i = 0; i < spec.pools().size(); i++) {
       Subnet wanted = spec.pools().get(i).subnet();

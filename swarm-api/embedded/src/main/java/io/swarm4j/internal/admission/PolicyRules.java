@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** What a {@link ScopePolicy} means for a spec. */
+/** Evaluates the image and placement rules of a {@link ScopePolicy} for service specs. */
 record PolicyRules(ScopePolicy policy) {
   private static final String HUB = "docker.io/";
 
@@ -32,7 +32,8 @@ record PolicyRules(ScopePolicy policy) {
       return name.startsWith(path.substring(0, path.length() - 1)) && !name.contains("/..");
     }
     String allowed = qualified(pattern);
-    if (allowed.contains("@")) { // an engine ignores the tag beside a digest
+    // Container engines ignore the tag of an image that also has a digest.
+    if (allowed.contains("@")) {
       return name.replaceFirst(":[^/@]*@", "@").equals(allowed.replaceFirst(":[^/@]*@", "@"));
     }
     return name.equals(allowed)
@@ -40,7 +41,10 @@ record PolicyRules(ScopePolicy policy) {
         || (name.startsWith(allowed + ":") && name.indexOf('/', allowed.length()) < 0);
   }
 
-  /** With the registry and path that an engine assumes. */
+  /**
+   * Returns the image name with the default registry and {@code library/} path added, as a
+   * container engine would resolve it.
+   */
   private static String qualified(String image) {
     String name = image.replaceFirst("^(index\\.)?docker\\.io/", "");
     int slash = name.indexOf('/');
@@ -52,7 +56,10 @@ record PolicyRules(ScopePolicy policy) {
     return isHost && name.equals(image) ? name : HUB + name;
   }
 
-  /** A pattern never opens the swarm's own labels, such as that of a pool. */
+  /**
+   * Returns whether the policy allows a placement constraint. A wildcard pattern never matches the
+   * reserved {@code swarm4j.*} node labels, such as the pool label.
+   */
   boolean allows(Constraint constraint) {
     String key = constraint.key();
     boolean reserved = key.toLowerCase(Locale.ROOT).contains(".labels.swarm4j.");
@@ -65,7 +72,10 @@ record PolicyRules(ScopePolicy policy) {
                         : key.equalsIgnoreCase(allowed));
   }
 
-  /** The spec with the policy's constraints, in place of those of an earlier policy. */
+  /**
+   * Returns the spec with the policy's node constraints added, replacing any constraints that an
+   * earlier policy added.
+   */
   ServiceSpec placed(ServiceSpec spec) {
     Placement placement = spec.task().placement();
     List<Constraint> all = new ArrayList<>(placement.constraints());
@@ -80,7 +90,10 @@ record PolicyRules(ScopePolicy policy) {
         : spec.withTask(spec.task().withPlacement(placement.withConstraints(all)));
   }
 
-  /** Clients send a spec back as they got it, so the blanks around it tell who has added it. */
+  /**
+   * Surrounds a constraint with spaces to mark it as added by the policy. Clients send specs back
+   * verbatim, so the mark survives an update.
+   */
   private static Constraint marked(Constraint constraint) {
     return Constraint.parse(" " + constraint + " ");
   }

@@ -26,11 +26,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request does to one object, as links see it. It has no ids and times, so it is equal each
- * time that the request runs.
+ * A change that a request makes to one object, in the form in which admission hooks review it. A
+ * proposal contains no generated ids or timestamps, so running the request again yields an equal
+ * proposal.
  *
- * @param before the spec so far; null for a new object
- * @param after the spec that is asked for; null for a removal
+ * @param before the current spec, or null for a new object
+ * @param after the requested spec, or null if the object is being removed
  */
 record Proposal(
     String caller,
@@ -42,10 +43,10 @@ record Proposal(
   static final String SERVICE = "service";
   static final String JOB_RUN = "job run";
 
-  /** What a job run is given. */
+  /** The parameters of a job run. */
   record Parameters(Map<String, String> values) {}
 
-  /** The part of a stored object that users specify. */
+  /** The user-specified part of a stored object. */
   private record Specified(String kind, String name, Object spec) {
     static @Nullable Specified of(@Nullable StoreObject object) {
       if (object instanceof Service service && !service.isRemoved()) {
@@ -71,7 +72,10 @@ record Proposal(
     }
   }
 
-  /** One for a spec that changes, and one for each run of a job that begins. */
+  /**
+   * Returns the proposals for a change: one proposal if the object's spec changes, and one for each
+   * job run that the change starts.
+   */
   static List<Proposal> of(String caller, Change change) {
     List<Proposal> all = new ArrayList<>(1);
     String scope = change.latest().scope();
@@ -80,7 +84,8 @@ record Proposal(
     Specified latest = after == null ? before : after;
     Object old = before == null ? null : before.spec;
     Object wanted = after == null ? null : after.spec;
-    boolean joins = before == null && change.after() instanceof Node; // its token admits it
+    // A joining node is admitted by its join token, not by the hooks.
+    boolean joins = before == null && change.after() instanceof Node;
     if (latest != null && !joins && !Objects.equals(old, wanted)) {
       all.add(new Proposal(caller, scope, latest.kind, latest.name, old, wanted));
     }
@@ -98,7 +103,10 @@ record Proposal(
     return all;
   }
 
-  /** Whether a link may put another spec in the place of the one that is asked for. */
+  /**
+   * Returns whether an admission hook is allowed to replace the requested spec with {@code
+   * changed}.
+   */
   boolean mayBecome(Object changed) {
     if (after instanceof ServiceSpec && changed instanceof ServiceSpec service) {
       return service.name().equals(name);
@@ -118,7 +126,10 @@ record Proposal(
     return new Proposal(caller, scope, kind, name, before, changed);
   }
 
-  /** The object with the spec that a link has changed. */
+  /**
+   * Returns a copy of the object with this proposal's spec, after an admission hook has changed
+   * that spec.
+   */
   StoreObject appliedTo(StoreObject object) {
     if (object instanceof Service service && after instanceof ServiceSpec spec) {
       return service.withSpec(spec);
@@ -132,7 +143,7 @@ record Proposal(
     throw new IllegalStateException("links cannot change " + this);
   }
 
-  /** Without the specs, which may hold secrets. */
+  /** Returns only the kind and name of the object, because the specs may contain secrets. */
   @Override
   public String toString() {
     return kind + " " + name;

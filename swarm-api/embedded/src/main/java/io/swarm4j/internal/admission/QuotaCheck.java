@@ -16,20 +16,25 @@ import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses a service with which those of its namespace would ask for more than their quota. */
+/**
+ * Rejects a service spec if the services that a cluster {@link Quota} covers, such as those of one
+ * stack, would together exceed that quota.
+ */
 public final class QuotaCheck {
   private final State state;
   private final Collection<ServiceSpec> together;
 
   /**
-   * @param together services that are created or changed in the same step
+   * Creates a check against the given state.
+   *
+   * @param together the services that are created or changed in the same request
    */
   QuotaCheck(State state, Collection<ServiceSpec> together) {
     this.state = state;
     this.together = together;
   }
 
-  /** What services ask for. */
+  /** The amounts of quota resources that one or more services request. */
   private record Asked(long tasks, long cpus, long memory, long ports) {
     static final Asked NONE = new Asked(0, 0, 0, 0);
 
@@ -43,13 +48,14 @@ public final class QuotaCheck {
   }
 
   /**
-   * Records a fault for each limit that is exceeded and that the service makes matters worse for.
+   * Adds a fault to {@code check} for each quota limit that is exceeded, unless the service
+   * requests no more of that resource than before.
    *
-   * @param present its spec so far; null for a new one
+   * @param present the service's current spec, or null for a new service
    */
   void check(Check check, ServiceSpec spec, @Nullable ServiceSpec present) {
     if (!state.confinedTo().isEmpty()) {
-      return; // a scope has a quota of its own, and its labels mean nothing here
+      return; // Label-based quotas do not apply to a named scope, which has its own quota.
     }
     for (Quota quota : state.cluster().spec().quotas()) {
       if (quota.covers(spec)) {

@@ -37,18 +37,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What some objects count for in the quota of their scope. That includes what the swarm may start
- * for them without a further request: scheduled runs, and the release that a roll-out returns to.
+ * Computes how much of a scope's quota a set of objects uses. The usage includes tasks that the
+ * swarm may start without a further request, namely scheduled job runs and the tasks of an
+ * automatic rollback.
  */
 final class QuotaUsage {
   private final State state;
   private final Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
   private final Set<String> volumeNames = new HashSet<>();
 
-  /** By service, how many volumes it asks for whose names have placeholders. */
+  /**
+   * Maps a service name to the number of volumes that the service needs for mounts whose source
+   * contains a template placeholder.
+   */
   private final Map<String, Long> slotVolumes = new HashMap<>();
 
-  /** The jobs that held releases are about to run, in lower case. */
+  /** The lower-case names of the jobs that must run before a pending service update can proceed. */
   private final Set<String> expectedJobs = new HashSet<>();
 
   QuotaUsage(State whole, Collection<StoreObject> objects) {
@@ -123,10 +127,11 @@ final class QuotaUsage {
           running.stream()
               .map(each -> ofTask(each, resource))
               .sorted(Comparator.reverseOrder())
-              .limit(tasks) // the others are about to end
+              .limit(tasks) // Any surplus tasks are about to stop.
               .reduce(0L, QuotaAmounts::sum);
       long back = wayBack == null ? 0 : product(slots(state, wayBack), ofTask(wayBack, resource));
-      if (stable != null) { // all but the canaries run it, and an abort returns to it
+      // All tasks except the canaries run the stable spec, and an abort returns to that spec.
+      if (stable != null) {
         long slots = Math.max(slots(state, spec), slots(state, stable));
         long canaries = product(Math.max(0, canaries(state, service) - 1), ofTask(spec, resource));
         back = Math.max(back, sum(product(slots, ofTask(stable, resource)), canaries));
@@ -149,13 +154,16 @@ final class QuotaUsage {
     return spec.endpoint().ports().size();
   }
 
-  /** The spec that a failure of the roll-out would put in force; null if there is none. */
+  /**
+   * Returns the spec that an automatic rollback would restore if the service's current update
+   * failed, or null if no automatic rollback can happen.
+   */
   private static @Nullable ServiceSpec wayBack(Service service, List<ServiceSpec> running) {
     ServiceSpec now = service.spec();
     ServiceSpec good = service.previousSpec();
     boolean open =
         ServiceWrites.wayBack(service) != null
-            || (service.updateStatus() == null // the updater has not looked yet
+            || (service.updateStatus() == null // The updater has not started the update yet.
                 && running.stream().anyMatch(each -> !each.task().equals(now.task())));
     if (good == null
         || !open
@@ -171,14 +179,18 @@ final class QuotaUsage {
     return begun.mode().equals(now.mode()) ? good : good.withMode(now.mode());
   }
 
-  /** How many tasks a service counts for. */
+  /**
+   * Returns the number of tasks that a service counts for in the quota, including concurrent job
+   * runs and the extra tasks of updates.
+   */
   static long tasks(State whole, Service service) {
     ServiceSpec spec = service.spec();
     long slots = slots(whole, spec);
     if (spec.mode().isJob()) {
       return product(slots, runs(service));
     }
-    // One extra task is free, so that a scope at its quota can still update without a gap.
+    // One extra task is not counted, so that a scope that has reached its quota can still update a
+    // service without downtime.
     long extra =
         Math.max(extra(spec.effectiveUpdate(), slots), extra(spec.effectiveRollback(), slots));
     return slots + Math.max(0, Math.max(extra, canaries(whole, service)) - 1);
@@ -205,7 +217,7 @@ final class QuotaUsage {
         : Math.max(1, whole.nodes().stream().filter(spec.task().placement()::allows).count());
   }
 
-  /** The runs of a job that are active, or that can begin without a request for one. */
+  /** Returns the number of runs of a job that are active or can start without a user request. */
   private static long runs(Service job) {
     JobPolicy policy = job.spec().effectiveJob();
     JobStatus status = job.job();

@@ -16,19 +16,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether what a request made of one object on an older state may be stored on a newer one, which
- * still has that object as it was: what the request looked at beside it is looked at again.
+ * Revalidates on the leader a change that a follower computed from an older state.
+ *
+ * <p>The changed object itself is known to be unmodified in the newer state. This class repeats the
+ * checks that depend on other objects, such as names, ports, references and quotas, so that
+ * unrelated writes do not force the follower to run the request again. The class is stateless and
+ * runs within the leader's transaction.
  */
 public final class Readmission {
   private Readmission() {}
 
   /**
-   * Judges a change.
+   * Returns whether a change that was computed from an older state is still valid in the newest
+   * state.
    *
    * @param whole the newest state, without the change
-   * @param made the object as the request left it
-   * @return false as well where only the request itself can tell: it has to run again, and fails
-   *     with its own reason if it must
+   * @param made the object as the request wrote it
+   * @return false if the change is invalid or cannot be verified here, in which case the request
+   *     must run again and reports its own error if there is one
    */
   public static boolean holds(State whole, StoreObject made) {
     if (made instanceof Scope scope) {
@@ -60,11 +65,12 @@ public final class Readmission {
         || (made instanceof Node after
             && present instanceof Node before
             && after.role() == before.role()
-            && after.spec().role() == before.spec().role()); // else it depends on the quorum
+            // A role change must run again, because it depends on the quorum.
+            && after.spec().role() == before.spec().role());
   }
 
   private static void service(State state, @Nullable Service before, Service after) {
-    // Which commands a machine has was judged where the request ran.
+    // The probes were already checked against the nodes on the manager that ran the request.
     SpecValidator admission = new SpecValidator(state, container -> List.of(), List.of());
     if (before == null) {
       admission.newService(after.spec());
@@ -73,7 +79,10 @@ public final class Readmission {
     }
   }
 
-  /** Whether a secret or config is the next version of its name, or the first. */
+  /**
+   * Returns whether a secret or config is the next version of its name, or version 1 if the name is
+   * new.
+   */
   private static boolean follows(State state, VersionedPayload made) {
     String name = made.which().name();
     VersionedPayload latest =

@@ -7,8 +7,8 @@ import io.swarm4j.model.StoredRecord;
 import io.swarm4j.store.State;
 
 /**
- * What the records of one scope may take, by its quota, and because every manager has them all in
- * memory.
+ * Limits the number and total size of the stored records of one scope. Fixed limits apply in
+ * addition to the scope's quota, because every manager keeps all records in memory.
  */
 public final class RecordLimits {
   private static final int MAX_RECORDS = 100_000;
@@ -16,7 +16,7 @@ public final class RecordLimits {
 
   private RecordLimits() {}
 
-  /** Refuses a record that its scope has no room for. */
+  /** Rejects a record if storing it would exceed the record limits of its scope. */
   public static void check(State any, StoredRecord record) {
     if (record.isReserved()) {
       return;

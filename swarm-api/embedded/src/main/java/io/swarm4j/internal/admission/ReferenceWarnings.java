@@ -16,20 +16,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells of references that lead nowhere: to networks such as {@code host}, which exist in every
- * swarm but not in every runtime, and to services and attributes of nodes that a placement names.
+ * Produces warnings for references in a service spec that cannot be satisfied. These are references
+ * to predefined networks such as {@code host} that no node's runtime provides, and placement rules
+ * that name unknown services or node attributes.
  */
 public final class ReferenceWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(ReferenceWarnings.class);
 
   private ReferenceWarnings() {}
 
-  /** The same as {@link #of}, for those who get no answer but the service. */
+  /**
+   * Logs the warnings that {@link #of} returns. This is for API calls whose result has no field for
+   * warnings.
+   */
   public static void log(State state, ServiceSpec spec) {
     of(state, spec).forEach(LOG::warn);
   }
 
-  /** What the author of a new service should know of what it refers to. */
+  /**
+   * Returns the warnings about unsatisfiable references and ineffective labels in the spec of a new
+   * service.
+   */
   public static List<String> of(State state, ServiceSpec spec) {
     List<String> warnings = new ArrayList<>();
     for (NetworkAttachmentSpec wish : spec.task().networks()) {

@@ -4,12 +4,15 @@ import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.time.temporal.TemporalAdjusters;
 
-/** An entry of a schedule with six fields whose day depends on the month. */
+/**
+ * A day entry of a six-field cron expression whose date depends on the month, such as {@code L},
+ * {@code 15W} or {@code FRI#2}.
+ */
 sealed interface RelativeDays {
 
   boolean contain(LocalDate date);
 
-  /** {@code L} and {@code L-3}: the last day of the month, or some days before it. */
+  /** Matches the last day of the month ({@code L}), or a number of days before it ({@code L-3}). */
   record BeforeLast(int days) implements RelativeDays {
     @Override
     public boolean contain(LocalDate date) {
@@ -18,9 +21,10 @@ sealed interface RelativeDays {
   }
 
   /**
-   * {@code 15W}: the day from Monday to Friday that is nearest to a day, within its month.
+   * Matches the weekday (Monday to Friday) that is nearest to a given day within the same month, as
+   * in {@code 15W}.
    *
-   * @param day {@link Integer#MAX_VALUE} for the last one, {@code LW}
+   * @param day the day of the month, or {@link Integer#MAX_VALUE} for the last day ({@code LW})
    */
   record WorkdayNear(int day) implements RelativeDays {
     @Override
@@ -40,7 +44,10 @@ sealed interface RelativeDays {
     }
   }
 
-  /** {@code FRI#2} and {@code FRIL}: the second Friday of the month, or with -1 the last. */
+  /**
+   * Matches the n-th occurrence of a weekday in the month. For example, {@code FRI#2} is the second
+   * Friday, and {@code FRIL} (ordinal -1) is the last Friday.
+   */
   record InMonth(DayOfWeek day, int ordinal) implements RelativeDays {
     @Override
     public boolean contain(LocalDate date) {

@@ -14,16 +14,19 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses jobs before a release that cannot run, and canaries where they would do harm. */
+/**
+ * Validates the release settings in a service's update policy. It rejects pre-release jobs that
+ * cannot run, and canaries for services that cannot safely run an extra task.
+ */
 final class ReleaseCheck {
   private ReleaseCheck() {}
 
   /**
-   * Records the faults of a spec.
+   * Adds a fault to {@code check} for each invalid release setting in a spec.
    *
-   * @param present its spec so far; null for a new service
-   * @param specs the spec that a service of a name has, or gets in the same step
-   * @param alone whether it is written without the other services of its stack
+   * @param present the service's current spec, or null for a new service
+   * @param specs looks up a service's spec by name, including specs written by the same request
+   * @param alone whether the service is written without the other services of its stack
    */
   static void check(
       Check check,
@@ -41,7 +44,8 @@ final class ReleaseCheck {
               .findFirst()
               .orElse(null);
       if (job == null) {
-        // The docker CLI deploys a stack in any order; the release then waits for its job.
+        // The docker CLI creates the services of a stack in any order, so the job may be created
+        // later. The release then waits for the job.
         boolean mayCome = alone && (ReleaseLabels.isOfStack(spec) || known.contains(name));
         check.that(
             mayCome,
@@ -114,7 +118,7 @@ final class ReleaseCheck {
             "0 or none with the endpoint mode dnsrr, where clients choose the task");
   }
 
-  /** Why a task beside the others would do harm, or get no share; empty if it would not. */
+  /** Returns the reason why the service cannot run canary tasks, or an empty string if it can. */
   private static String obstacle(ServiceSpec spec) {
     if (spec.isFenced()) {
       return "is fenced, because a canary would work beside the task of each slot";

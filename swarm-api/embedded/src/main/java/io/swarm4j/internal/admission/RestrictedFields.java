@@ -57,21 +57,35 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the restricted profile allows in each field of a spec. An instance judges one spec. */
+/**
+ * Defines which values the {@link RestrictedProfile} allows in each field of a spec.
+ *
+ * <p>The rules form an allow-list that is built once. A field that is added to a spec type is
+ * therefore forbidden until it gets a rule here. An instance holds the context for checking a
+ * single spec (the state, the scope and its policy), and is used by one thread.
+ */
 final class RestrictedFields {
-  /** An ending task holds up the drain of its node, so it must not last. */
+  /**
+   * The maximum stop grace period and connection drain time of a task. A task that stops slowly
+   * delays the drain of its node.
+   */
   private static final Duration MAX_STOP = Duration.ofMinutes(5);
 
   private static final Duration MIN_PROBE_INTERVAL = Duration.ofMillis(100);
   private static final int MAX_OPEN_FILES = 65536;
 
-  /** Engine API, nodes, the managers' log, relays, overlays and metrics, by default. */
+  /**
+   * The ports that the swarm uses by default for the Engine API, node communication, Raft, relays,
+   * overlay traffic and metrics.
+   */
   private static final Set<Integer> SWARM_PORTS = Set.of(2375, 2376, 2377, 2378, 2379, 4789, 9323);
 
   private static final Pattern RESERVED_LABEL =
       Pattern.compile("(swarm4j|io\\.swarm4j|com\\.docker\\.swarm)(\\..*)?", Pattern.DOTALL);
 
-  /** Settings that concern the service's own tasks alone. */
+  /**
+   * Matches the reserved labels that are allowed because they affect only the service's own tasks.
+   */
   private static final Pattern OWN_SETTING =
       Pattern.compile(
           "swarm4j\\.(dns\\.members|moves\\.(max-missing|parallelism|on-drain|local-data)"
@@ -349,7 +363,9 @@ final class RestrictedFields {
     this.rules = PolicyRules.of(whole, scope);
   }
 
-  /** A fault for each value that is not allowed. */
+  /**
+   * Checks the spec, and returns a {@link Check} with one fault for each value that is not allowed.
+   */
   Check check() {
     Check check = Check.of(spec.getClass().getSimpleName());
     if (FieldRules.SPECS.contains(spec.getClass())) {
@@ -368,7 +384,11 @@ final class RestrictedFields {
     return check;
   }
 
-  /** Whether a template may use facts of the node; each way to them names the field. */
+  /**
+   * Returns whether a value is a template that may read properties of the node. Searching for
+   * {@code .Node} is sufficient, because a template cannot access these properties without naming
+   * that field.
+   */
   static boolean readsNode(Object value) {
     String text = value.toString();
     int start = text.indexOf("{{");
@@ -401,7 +421,10 @@ final class RestrictedFields {
         || (key.equals("node.role") && constraint.value().equalsIgnoreCase(role));
   }
 
-  /** The source of any other type of mount is judged by that type. */
+  /**
+   * Returns whether a mount source is allowed. Only volume names are restricted here, because other
+   * mounts are accepted or rejected by their type.
+   */
   private boolean isSource(String source) {
     return VOLUME_NAME.matcher(source).matches()
         || ((ServiceSpec) spec)
@@ -410,7 +433,10 @@ final class RestrictedFields {
                 .noneMatch(mount -> mount.type() == Mount.MountType.VOLUME);
   }
 
-  /** A value as its author knows it; of options only the keys, because values may be secret. */
+  /**
+   * Formats a rejected value for an error message, in the form in which the user wrote it. For
+   * labels and options only the keys are shown, because the values may be secret.
+   */
   private Object written(String path, Object value) {
     if (value instanceof Map.Entry<?, ?> entry) {
       return entry.getKey();
@@ -458,13 +484,20 @@ final class RestrictedFields {
         : "of " + String.join(", ", ports);
   }
 
-  /** One that does not exist is refused for that by the checks of every swarm. */
+  /**
+   * Returns whether the referenced network is an overlay network. Also returns true for an unknown
+   * network, which {@link SpecValidator} rejects.
+   */
   private boolean isOverlay(String reference) {
     Network network = NetworkLookup.find(whole.in(scope), reference);
     return network == null || network.spec().driver().equals("overlay");
   }
 
-  /** Names resolve within a scope; in the default scope, each stack counts as an owner. */
+  /**
+   * Returns whether an affinity refers to a service with the same owner. In a named scope this is
+   * always true, because names resolve within the scope. In the default scope, both services must
+   * belong to the same stack.
+   */
   private boolean isAboutOwn(Affinity rule) {
     ServiceSpec own = (ServiceSpec) spec;
     Service other = whole.in(scope).serviceNamed(rule.service());

@@ -20,11 +20,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The restricted profile: completes a service with limits, and has {@link RestrictedFields} judge
- * every spec.
+ * The built-in admission hook for untrusted specs. It adds default resource limits and the scope's
+ * node constraints to each service, and checks every spec with {@link RestrictedFields}.
  *
- * @param opened paths of the fields that may have any value
- * @param isolates whether tasks must be containers
+ * @param opened the paths of the fields that may have any value
+ * @param isolates whether tasks must run in containers
  */
 public record RestrictedProfile(
     boolean inDefaultScope,
@@ -54,7 +54,9 @@ public record RestrictedProfile(
   }
 
   /**
-   * A job from before the profile does not run until it conforms; workers are the program's own.
+   * Reviews the start of a job run. A job that was stored before the profile was enabled cannot run
+   * until its spec conforms. Declared workers are exempt, because they are the application's own
+   * code.
    */
   private void run(Request request) {
     Service job = request.state().in(request.scope()).serviceNamed(request.name());
@@ -86,7 +88,10 @@ public record RestrictedProfile(
     }
   }
 
-  /** A service from before the profile can still be scaled down. */
+  /**
+   * Returns whether the request only reduces a service's replicas. This is allowed even for a
+   * nonconforming service that was stored before the profile was enabled.
+   */
   private static boolean onlyShrinks(Request request) {
     ServiceSpec before = request.before(ServiceSpec.class).orElse(null);
     ServiceSpec after = request.after(ServiceSpec.class).orElse(null);
@@ -114,7 +119,11 @@ public record RestrictedProfile(
     return check;
   }
 
-  /** Tasks go to nodes that have registered their image, and else to those that pull images. */
+  /**
+   * Returns whether the tasks of a service are certain to run in containers. The scheduler prefers
+   * nodes that have registered the image as local code, so no eligible node may have done so, and
+   * at least one must be able to pull images.
+   */
   private static boolean runsInContainers(List<Node> all, ServiceSpec spec) {
     String image = ImageSupport.normalized(spec.task().container().image());
     List<Node> described =
@@ -183,7 +192,7 @@ public record RestrictedProfile(
 
   @Override
   public Restricted withLimits(Resources usual, long most) {
-    new ResourceRequirements(usual, null, most); // refuses what no task could have
+    new ResourceRequirements(usual, null, most); // The constructor rejects invalid limits.
     return new RestrictedProfile(
         inDefaultScope, opened, usual, most, firstPort, lastPort, isolates);
   }

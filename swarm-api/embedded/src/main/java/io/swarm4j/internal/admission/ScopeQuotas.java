@@ -26,9 +26,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a request with which a scope would have more of something than its quota allows, and more
- * than before. It judges the request as a whole, and reads only that scope and the nodes. For what
- * tasks hold, this is an early warning: the scheduler's gate enforces the quota.
+ * Rejects a request that would raise a scope's usage of a resource above its quota. A request that
+ * does not increase the usage is always accepted.
+ *
+ * <p>The check considers all changes of the request together, and reads only the affected scope and
+ * the nodes. For resources that tasks consume, the check merely reports the problem early, and the
+ * scheduler enforces the quota. An instance checks one scope, on the thread that runs the request.
  */
 final class ScopeQuotas {
   private final State state;
@@ -43,13 +46,16 @@ final class ScopeQuotas {
   }
 
   /**
-   * @param whole all scopes, with or without the changes
+   * Checks the changes of a request against the quota of each affected scope.
+   *
+   * @param whole the state of all scopes, with or without the changes applied
    */
   static void check(State whole, List<Change> changes) {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
     for (Change change : changes) {
       StoreObject object = change.latest();
-      if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) { // see RecordLimits
+      // Records are checked by RecordLimits.
+      if (!object.scope().isEmpty() && !(object instanceof StoredRecord)) {
         byScope.computeIfAbsent(object.scope(), name -> new ArrayList<>()).add(change);
       }
     }
@@ -92,7 +98,11 @@ final class ScopeQuotas {
             + text(resource, after - before));
   }
 
-  /** What has no bound cannot be counted. A service from before the quota may stay as it is. */
+  /**
+   * Rejects a service whose usage of a limited resource is unbounded, for example because it has no
+   * memory limit. A service that was stored before the quota was set is accepted as long as it does
+   * not grow.
+   */
   private void requireCountable(@Nullable Service before, Service after) {
     boolean grows =
         before == null || QuotaUsage.tasks(state, after) > QuotaUsage.tasks(state, before);
@@ -124,7 +134,9 @@ final class ScopeQuotas {
     return ofTask(spec, resource) == 0 ? "a " + name(resource) + " limit" : null;
   }
 
-  /** The objects of the scope with one side of the changes. */
+  /**
+   * Returns the scope's objects as they are before or after the changes, depending on {@code side}.
+   */
   private Collection<StoreObject> members(Function<Change, @Nullable StoreObject> side) {
     State own = state.in(scope.name());
     Map<Id, StoreObject> members = new LinkedHashMap<>();

@@ -9,8 +9,11 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the lists of a spec that cause work for a manager. They are checked on admission and not
- * by the model, because a stored spec may exceed them: it still opens, and may stay as large.
+ * Limits the length of those lists in a service spec that are expensive for a manager to process.
+ *
+ * <p>The limits are checked at admission rather than in the model's constructors, because a spec
+ * stored by an earlier version may exceed them. Such a spec can still be loaded and updated, as
+ * long as its lists do not grow.
  */
 final class SpecLimits {
   static final int MAX_ENTRIES = 1000;
@@ -26,9 +29,9 @@ final class SpecLimits {
   private SpecLimits() {}
 
   /**
-   * Refuses a spec beyond a limit.
+   * Rejects a spec with a list that exceeds the limit and is longer than in the current spec.
    *
-   * @param present the service's spec so far; null for a new service
+   * @param present the service's current spec, or null for a new service
    */
   static void check(ServiceSpec spec, @Nullable ServiceSpec present) {
     Check check = Check.of("ServiceSpec");

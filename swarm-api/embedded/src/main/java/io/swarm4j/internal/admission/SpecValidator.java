@@ -45,9 +45,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a spec must satisfy beyond its own fields: that names are free and references lead
- * somewhere. All faults are reported together, before anything is stored. These checks come first
- * in the {@link AdmissionChain}, and again for what a link has changed.
+ * Validates service and network specs against the swarm's state. It checks, for example, that names
+ * and ports are free and that referenced objects exist. The specs' constructors have already
+ * validated the individual fields.
+ *
+ * <p>All faults of a spec are collected and reported together, before anything is stored. These
+ * checks are the first step of the {@link AdmissionChain}, and are repeated for a spec that an
+ * admission hook has changed.
+ *
+ * <p>An instance holds the state and the specs of a single request, and is confined to the thread
+ * that runs the request. That thread is normally the control loop, so the checks must not block.
  */
 public final class SpecValidator {
   private final State state;
@@ -57,11 +64,11 @@ public final class SpecValidator {
   private boolean clusterVolumes;
 
   /**
-   * Admission to a state.
+   * Creates a validator for the given state.
    *
-   * @param unanswerable finds the probes of a container that no node could answer
-   * @param together services that are created or changed in the same step, and may refer to each
-   *     other
+   * @param unanswerable returns a fault for each probe of a container that no node could execute
+   * @param together the services that are created or changed in the same request and may refer to
+   *     each other
    */
   public SpecValidator(
       State state,
@@ -73,16 +80,19 @@ public final class SpecValidator {
     together.forEach(spec -> this.together.put(key(spec.name()), spec));
   }
 
-  /** Admits mounts of cluster volumes, if the program has told the scheduler where they are. */
+  /**
+   * Allows mounts of cluster volumes if the application has configured their locations for the
+   * scheduler. Returns this validator.
+   */
   public SpecValidator knowing(ClusterVolumes volumes) {
     clusterVolumes = !ClusterVolumes.NONE.equals(volumes);
     return this;
   }
 
   /**
-   * Refuses a service that must not be created.
+   * Validates the spec of a new service, and throws if the service cannot be created.
    *
-   * @return the spec to store, which the links may have changed
+   * @return the spec to store, including any changes made by admission hooks
    */
   public ServiceSpec newService(ServiceSpec wanted) {
     ServiceSpec spec = AdmissionRun.admitted(state, null, wanted);
@@ -98,9 +108,9 @@ public final class SpecValidator {
   }
 
   /**
-   * Refuses a spec that a service must not get.
+   * Validates a new spec for an existing service, and throws if the change is not allowed.
    *
-   * @return the spec to store, which the links may have changed
+   * @return the spec to store, including any changes made by admission hooks
    */
   public ServiceSpec changedService(Service service, ServiceSpec wanted) {
     ServiceSpec spec = AdmissionRun.admitted(state, service, wanted);
@@ -109,7 +119,7 @@ public final class SpecValidator {
     return spec;
   }
 
-  /** The same checks for a service that the state has already. */
+  /** Validates a new or changed service that the request has already written to the state. */
   void storedService(@Nullable Service before, Service after) {
     if (before == null) {
       WorkerCheck.keeps(null, after.spec());
@@ -139,9 +149,11 @@ public final class SpecValidator {
   }
 
   /**
-   * Refuses what nodes declare, if no service may have it.
+   * Validates the service spec of a worker that nodes declare in code, and throws if the spec is
+   * invalid.
    *
-   * @param present the worker that it is to change or replace; null if there is none
+   * @param present the worker's existing service, which the spec updates or replaces; null if there
+   *     is none
    */
   public void declaredService(@Nullable Service present, ServiceSpec spec) {
     references(spec, present == null ? null : present.id(), present == null ? null : present.spec())
@@ -183,7 +195,10 @@ public final class SpecValidator {
     return check;
   }
 
-  /** Guards against some zeros too many; a service may stay as large as it is. */
+  /**
+   * Checks the number of replicas against the swarm's limit, which guards against typing errors. A
+   * service that already exceeds the limit may keep its size.
+   */
   private void size(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
     int limit = state.cluster().spec().replicaLimit();
     int wanted = wanted(spec);
@@ -194,7 +209,10 @@ public final class SpecValidator {
         "at most " + limit + ", the swarm's replicaLimit; raise the limit if you need more");
   }
 
-  /** No node could mount a cluster volume; a service that was stored with one may keep it. */
+  /**
+   * Rejects mounts of cluster (CSI) volumes unless such volumes are configured, because no node
+   * could mount them. A mount that the stored spec already has is accepted.
+   */
   private void mounts(ServiceSpec spec, @Nullable ServiceSpec before, Check check) {
     List<Mount> mounts = spec.task().container().mounts();
     for (int i = 0; i < mounts.size() && !clusterVolumes; i++) {
@@ -242,14 +260,20 @@ public final class SpecValidator {
     }
   }
 
-  /** Refuses labels of a node that are for the swarm and have no meaning. */
+  /**
+   * Validates the values of the node labels that the swarm interprets, and returns the labels
+   * unchanged.
+   */
   public static Map<String, String> nodeLabels(Map<String, String> labels) {
     NodeLabels.check(labels);
     Drain.timeout(labels);
     return labels;
   }
 
-  /** That a template is one, as far as that can be told without the service that uses it. */
+  /**
+   * Validates the template of a templated secret or config, as far as that is possible without
+   * knowing the service that uses it.
+   */
   public static void payload(VersionedPayload payload) {
     if (payload.templated()) {
       Check check = Check.of(payload.which().secret() ? "SecretSpec" : "ConfigSpec");
@@ -257,7 +281,7 @@ public final class SpecValidator {
     }
   }
 
-  /** That the services exist that a service depends on, and that none waits for it in turn. */
+  /** Checks that all dependencies of a service exist and do not form a cycle. */
   private void dependencies(ServiceSpec spec, Check check) {
     List<Dependency> dependencies = spec.task().dependsOn();
     if (dependencies.isEmpty()) {
@@ -282,7 +306,10 @@ public final class SpecValidator {
         "services that do not wait for each other; leave out one of these");
   }
 
-  /** The dependencies of a service and of all that it waits for, directly or not, by name. */
+  /**
+   * Returns the dependency graph that is reachable from a service, as a map from each lower-case
+   * service name to the names of its direct dependencies.
+   */
   private Map<String, List<String>> reachable(ServiceSpec spec) {
     Map<String, List<String>> waits = new HashMap<>(Map.of(key(spec.name()), dependenciesOf(spec)));
     Deque<String> open = new ArrayDeque<>(dependenciesOf(spec));
@@ -300,7 +327,10 @@ public final class SpecValidator {
     return waits;
   }
 
-  /** The spec that a service has, or gets in the same step; null if there is no such service. */
+  /**
+   * Returns the spec of the named service, preferring a spec written by the same request. Returns
+   * null if there is no such service.
+   */
   private @Nullable ServiceSpec specNamed(String name) {
     Service stored = state.serviceNamed(name);
     return together.getOrDefault(key(name), stored == null ? null : stored.spec());
@@ -355,15 +385,18 @@ public final class SpecValidator {
     }
   }
 
-  /** The subnets that a network has, or is to get. */
+  /**
+   * Returns the address pools that are allocated to a network, or the requested pools if none are
+   * allocated yet.
+   */
   public static List<NetworkSpec.IpPool> pools(Network network) {
     return network.pools().isEmpty() ? network.spec().pools() : network.pools();
   }
 
   /**
-   * Refuses a network that cannot be.
+   * Validates the spec of a new network, and throws if the network cannot be created.
    *
-   * @param surroundings what it has to fit into
+   * @param surroundings the constraints of the hosts and data planes
    */
   public static void newNetwork(State state, NetworkSpec spec, NetworkSurroundings surroundings) {
     LabelWarnings.log("network", spec.name(), spec.labels());
@@ -375,7 +408,7 @@ public final class SpecValidator {
     network(state, spec, null, surroundings);
   }
 
-  /** The same checks for a network that the state has already. */
+  /** Validates a network that the request has already written to the state. */
   static void storedNetwork(State state, Network network, NetworkSurroundings surroundings) {
     network(state, network.spec(), network.id(), surroundings);
   }

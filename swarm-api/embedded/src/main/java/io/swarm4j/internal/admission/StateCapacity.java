@@ -15,31 +15,42 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps what all named scopes store within a share of the heap, so that the rest is free for the
- * copies that requests, the log and its caches make. It judges by the state, not by the heap's
- * momentary use: what is removed is free at once. Thread-safe.
+ * Limits the total state of all named scopes to a fraction of the heap. The rest of the heap stays
+ * free for the copies made by requests, the log and its caches.
+ *
+ * <p>The limit is based on the estimated size of the state rather than on current heap usage, so
+ * removing an object frees capacity immediately. This class is thread-safe.
  */
 final class StateCapacity {
-  /** What a manager needs beside its state. */
+  /** The heap that a manager needs in addition to its state, in bytes. */
   private static final long WORKING_BYTES = 96L << 20;
 
   private static final double SHARE = 0.6;
 
-  /** A scope that has at most this part of the capacity is small. */
+  /** A scope counts as small if it uses at most {@code 1 / SMALL} of the capacity. */
   private static final int SMALL = 64;
 
-  /** Small scopes still have room when the others are refused, and scaling down after them. */
+  /**
+   * The multiple of the capacity up to which requests of small scopes are still accepted. Requests
+   * that scale a service down have an even higher limit.
+   */
   private static final double MAX_FOR_SMALL = 1.25;
 
   private static final double MAX_FOR_SCALING_DOWN = 1.5;
 
-  /** The state is counted again after growth by this part of the capacity. */
+  /**
+   * The size of the state is measured again after it has grown by {@code 1 / RECOUNT_AFTER} of the
+   * capacity.
+   */
   private static final int RECOUNT_AFTER = 16;
 
-  /** A manager that is full pauses for so many times as long as the last count took. */
+  /**
+   * While the capacity is exhausted, the pause between two measurements of the state is this
+   * multiple of the time that the last measurement took.
+   */
   private static final int RECOUNT_PAUSE = 20;
 
-  /** A count that takes less than this needs no pause. */
+  /** A measurement of the state that takes less than this time may be repeated without a pause. */
   private static final long SHORT_COUNT_NANOS = 2_000_000;
 
   private static final int RECORD_BYTES = 512;
@@ -48,7 +59,10 @@ final class StateCapacity {
   private final Time time;
   private final long capacity;
 
-  /** Each write of an object makes several copies of it. */
+  /**
+   * The maximum size of a single object in bytes. The size is limited because each write makes
+   * several copies of the object.
+   */
   private final long maxObject;
 
   private long counted = -1;
@@ -62,17 +76,21 @@ final class StateCapacity {
     this.maxObject = heap / 32;
   }
 
-  /** One that never refuses on virtual time, where a run must follow from its seed. */
+  /**
+   * Returns the capacity for this JVM's heap. Under virtual time the capacity is effectively
+   * unlimited, so that a simulation depends only on its seed.
+   */
   static StateCapacity of(Time time) {
     return new StateCapacity(
         time, time instanceof VirtualTime ? Long.MAX_VALUE / 4 : Runtime.getRuntime().maxMemory());
   }
 
   /**
-   * Refuses the changes of one named scope if there is no room for them.
+   * Rejects a request's changes to one named scope if they exceed the remaining capacity.
    *
-   * @param whole all scopes, with the changes
-   * @param scalesDown whether they do nothing else; that adds a spec to a service's history
+   * @param whole the state of all scopes, with the changes applied
+   * @param scalesDown whether the changes only scale services down, which still enlarges the state
+   *     by adding a spec to the service's history
    */
   void requireRoom(State whole, String scope, List<Change> changes, boolean scalesDown) {
     long growth = 0;
@@ -129,7 +147,10 @@ final class StateCapacity {
     return bytes;
   }
 
-  /** The tasks that a service asks for; a job's completed ones stay as long as their run. */
+  /**
+   * Estimates the bytes needed for the tasks of a service, or returns 0 for any other object. A
+   * job's completed tasks count for as long as their run is retained.
+   */
   private static long ofTasks(@Nullable StoreObject object) {
     if (!(object instanceof Service service) || service.isRemoved()) {
       return 0;
@@ -143,7 +164,11 @@ final class StateCapacity {
     return tasks * Footprint.TASK_BYTES;
   }
 
-  /** Runs by a schedule come without a request, so they count in advance. */
+  /**
+   * Returns the number of a job's runs whose tasks count towards the capacity. A scheduled job
+   * counts its full retention in advance, because its runs start without a request that could be
+   * rejected.
+   */
   private static int keptRuns(Service service) {
     JobPolicy policy = service.spec().job();
     if (policy != null && policy.schedule() != null) {

@@ -24,15 +24,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses a request that makes managers store more than its scope's budget, or than their heap
- * takes. The copies of secrets and configs that nodes keep for tasks count, too, as does the most
- * that templates can add. Thread-safe.
+ * Rejects a request that would exceed its scope's budget of stored bytes or the capacity of the
+ * manager's heap.
+ *
+ * <p>The budget also covers the copies of secrets and configs that nodes keep for tasks, and the
+ * maximum output of templates. This class is thread-safe.
  */
 final class StoredBytes {
-  /** The budget under the restricted profile of a scope whose quota has none. */
+  /**
+   * The budget in bytes that applies under the restricted profile if a scope's quota does not limit
+   * stored bytes.
+   */
   private static final long DEFAULT_BUDGET = 16L << 20;
 
-  /** What a record takes beside its value. */
+  /** The bytes that are counted for each record in addition to its value. */
   private static final int RECORD_OVERHEAD = 256;
 
   private static final int MIN_CACHED = 8192;
@@ -44,7 +49,10 @@ final class StoredBytes {
   private final StateCapacity capacity;
   private final TaskCopies taskCopies = new TaskCopies();
 
-  /** The sizes of large objects, which are not encoded again for each request. */
+  /**
+   * Caches the encoded sizes of large objects, so that they are not encoded again for every
+   * request.
+   */
   private final Map<Id, Size> sizes = new ConcurrentHashMap<>();
 
   StoredBytes(boolean restricted, HeapGuard heap, StateCapacity capacity) {
@@ -54,7 +62,9 @@ final class StoredBytes {
   }
 
   /**
-   * @param whole all scopes, with the changes
+   * Checks the changes of a request against the storage limits of each affected scope.
+   *
+   * @param whole the state of all scopes, with the changes applied
    */
   void check(State whole, List<Change> changes) {
     Map<String, List<Change>> byScope = new LinkedHashMap<>();
@@ -99,7 +109,10 @@ final class StoredBytes {
         || (object instanceof StoredRecord record && !record.isReserved());
   }
 
-  /** Whoever is out of room can still remove, cancel, promote and abort. */
+  /**
+   * Returns whether a change is exempt from the storage limits. A scope that has exhausted its
+   * budget must still be able to remove services, cancel job runs, and promote or abort releases.
+   */
   private static boolean isAlwaysAllowed(Change change) {
     if (change.before() instanceof StoredRecord was && change.after() instanceof StoredRecord now) {
       return now.value().size() == was.value().size();

@@ -34,14 +34,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes that nodes keep for the tasks of a service: copies of secrets and configs, and the most
- * that templates can add. Thread-safe.
+ * Estimates the bytes that nodes keep for the tasks of a service. The estimate covers the copies of
+ * secrets and configs and the maximum output of templates. This class is thread-safe.
  */
 final class TaskCopies {
-  /** A file in memory takes whole pages. */
+  /** The minimum size that is counted for a file, because a file in memory occupies whole pages. */
   private static final int PAGE = 4096;
 
-  /** What the files of a task depend on. */
+  /**
+   * The spec version and the versions of secrets and configs that determine the files of a task.
+   */
   private record Content(long specVersion, List<PayloadVersion> inPlace) {}
 
   private record Key(Id service, long specVersion, List<Id> payloads) {}
@@ -56,11 +58,15 @@ final class TaskCopies {
     }
   }
 
-  /** What templates add to a task, which is costly to find out. */
+  /**
+   * Caches the number of bytes that templates add to a task, because that number is expensive to
+   * compute.
+   */
   private final Map<Key, Expansion> expansions = new ConcurrentHashMap<>();
 
   /**
-   * Each task that has not ended counts with what it holds, or with its successor if that is
+   * Returns the bytes that nodes keep for all current and desired tasks of a service. Each task
+   * that has not terminated counts with its own size or the size of its replacement, whichever is
    * larger.
    */
   long of(State whole, Service service) {
@@ -87,7 +93,11 @@ final class TaskCopies {
     return total;
   }
 
-  /** The specs of which the swarm can start tasks without a further check. */
+  /**
+   * Returns the spec versions from which the swarm can start tasks without a further request: the
+   * current version, the stable version during a held release, and the target of an automatic
+   * rollback.
+   */
   private static LongStream versionsToCome(Service service) {
     Hold hold = service.hold();
     boolean rollsBack =
@@ -129,7 +139,10 @@ final class TaskCopies {
             new Key(service.id(), content.specVersion(), ids), spec, runsWithTasks(service), files);
   }
 
-  /** The version that a task has, if that is known and still stored; else the one it would get. */
+  /**
+   * Returns the version of a secret or config that a task currently has. If that version is unknown
+   * or no longer stored, returns the version that a new task would get.
+   */
   private static @Nullable VersionedPayload payload(
       State own, PayloadReference reference, List<PayloadVersion> inPlace) {
     PayloadVersion had =
@@ -171,13 +184,19 @@ final class TaskCopies {
     return bytes.orElse(0);
   }
 
-  /** Not by number: a refused run leaves its number to the next. */
+  /**
+   * Returns whether the cached job runs are the same instances as {@code runs}. Run numbers cannot
+   * be compared instead, because the number of a rejected run is reused.
+   */
   private static boolean areSame(List<WeakReference<JobRun>> known, List<JobRun> runs) {
     return known.size() == runs.size()
         && IntStream.range(0, runs.size()).allMatch(i -> known.get(i).refersTo(runs.get(i)));
   }
 
-  /** The latest run of a global job also reaches nodes that join after its end. */
+  /**
+   * Returns the runs of a job that can still get tasks. These are the active runs and the latest
+   * run of a global job, which also starts tasks on nodes that join after it has finished.
+   */
   private static List<JobRun> runsWithTasks(Service service) {
     JobStatus job = service.job();
     boolean global = service.spec().mode() instanceof ServiceMode.GlobalJob;

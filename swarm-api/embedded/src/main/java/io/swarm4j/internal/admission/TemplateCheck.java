@@ -23,13 +23,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds templates that could not be filled in, before a service is stored that has them. One
- * instance serves one request.
+ * Detects templates that could not be expanded, before the service that uses them is stored. An
+ * instance is used for a single request.
  */
 public final class TemplateCheck {
   /**
-   * What a manager spends on trial expansions for all services of a request. The nodes enforce the
-   * budget for the services that come later.
+   * The total work that a manager spends on trial expansions for one request. Once this budget is
+   * used up, the request's remaining services are not tried, and only the nodes enforce the limits
+   * for them.
    */
   private static final long TRIAL_WORK = 5L * Budget.WORK;
 
@@ -45,9 +46,10 @@ public final class TemplateCheck {
   }
 
   /**
-   * All that is wrong with the templates of a service and of the payloads that it uses.
+   * Returns the faults in the templates of a service spec and of the secrets and configs that it
+   * uses.
    *
-   * @param present the service's spec so far; null for a new service
+   * @param present the service's current spec, or null for a new service
    */
   List<Fault> faults(ServiceSpec spec, @Nullable ServiceSpec present) {
     ContainerSpec container = spec.task().container();
@@ -76,7 +78,7 @@ public final class TemplateCheck {
     return check.faults;
   }
 
-  /** What the cost of a service's templates depends on. */
+  /** Returns the parts of a spec that determine the cost of expanding its templates. */
   private static List<?> templatesOf(ServiceSpec spec) {
     ContainerSpec container = spec.task().container();
     return Arrays.asList(
@@ -87,7 +89,7 @@ public final class TemplateCheck {
         spec.labels());
   }
 
-  /** The template that a payload is. */
+  /** Parses the content of a secret or config as a template. */
   static Template read(VersionedPayload payload) {
     String text = text(payload);
     return payload.which().secret() ? Template.ofSecret(text) : Template.of(text);
@@ -97,7 +99,9 @@ public final class TemplateCheck {
     return new String(payload.data().bytes(), StandardCharsets.UTF_8);
   }
 
-  /** The check of one service, and the sample values for the trial expansion of its templates. */
+  /**
+   * Checks the templates of one service, and supplies the sample values for their trial expansion.
+   */
   private final class OfService implements Template.Values {
     private final ServiceSpec spec;
     private final boolean tries;
@@ -115,7 +119,8 @@ public final class TemplateCheck {
 
     void text(String path, @Nullable String text) {
       if (text != null && text.contains("{{")) {
-        // Braces that are never closed are more likely a part of a password than a placeholder.
+        // Unclosed braces are more likely part of a password than a placeholder, so the text is
+        // treated as secret.
         boolean closed = text.indexOf("}}", text.lastIndexOf("{{")) >= 0;
         template(path, () -> closed ? Template.of(text) : Template.ofSecret(text));
       }
@@ -152,7 +157,10 @@ public final class TemplateCheck {
       }
     }
 
-    /** Only the budget counts: other mistakes may be due to the sample values. */
+    /**
+     * Expands a template with sample values, and records a fault if that exhausts the budget. Other
+     * errors are ignored, because the sample values may have caused them.
+     */
     private void tryOut(String path, Template template) {
       try {
         template.expand(path, this, budget);
@@ -173,7 +181,11 @@ public final class TemplateCheck {
       return spec.labels();
     }
 
-    /** The outcome of the check must not depend on the content of a secret. */
+    /**
+     * Returns the sample result of an {@code env}, {@code config} or {@code secret} call in a
+     * template. A secret yields a fixed value, because the outcome of the check must not depend on
+     * its content.
+     */
     @Override
     public @Nullable String call(Call call) {
       PayloadReference reference = granted.get(call);

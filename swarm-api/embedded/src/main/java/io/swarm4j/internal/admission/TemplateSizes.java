@@ -34,33 +34,54 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * An upper bound for what templates add to any task of a service. It runs them on sizes in place of
- * values, in bytes of UTF-8, and takes the longer branch of each condition.
+ * Computes an upper bound on the bytes that template expansion adds to any task of a service.
+ *
+ * <p>The templates are evaluated on sizes in UTF-8 bytes instead of on values, and the larger
+ * branch of each condition is taken. The bound therefore holds for every task and node, but may be
+ * much larger than the actual output.
+ *
+ * <p>An instance holds the sizes of one service's fields, labels, variables and files, and is
+ * confined to a single call of {@link #growth}.
  */
 final class TemplateSizes {
-  /** What nodes let placeholders produce: 20 Mi characters of up to three bytes. */
+  /**
+   * The maximum template output that a node allows, in bytes: 20 Mi characters of up to three bytes
+   * each.
+   */
   private static final long MAX_OUTPUT = 60L << 20;
 
-  /** A template that is costlier to analyse counts as {@link #MAX_OUTPUT}. */
+  /**
+   * The maximum work spent on the analysis. A template that exceeds this limit is assumed to
+   * produce {@link #MAX_OUTPUT} bytes.
+   */
   private static final long MAX_WORK = 2L * Template.Budget.WORK;
 
   private static final int WORK_OF_STEP = 20;
 
-  /** A number or a point in time. */
+  /** The maximum size in bytes of a formatted number or timestamp. */
   private static final int SCALAR = 40;
 
   private static final int FACT_OF_NODE = 255;
 
-  /** Each byte of the two characters that a slice cuts can become a replacement character. */
+  /**
+   * The extra bytes allowed for the {@code slice} function. A slice can cut a character at both
+   * ends, and each leftover byte can become a replacement character.
+   */
   private static final int CUT_CHARACTERS = 12;
 
-  /** By each path that leads to them from some value: {@code Task.ID} and {@code ID}. */
+  /**
+   * The maximum size of each template field, keyed by every suffix of its path, such as {@code
+   * Task.ID} and {@code ID}.
+   */
   private final Map<String, Long> fields = new HashMap<>();
 
   private final Map<String, Long> labels = new TreeMap<>();
   private final Map<Call, Long> lookUps = new HashMap<>();
 
-  /** By function, for a look-up whose name is computed. */
+  /**
+   * The size of the largest possible result of each lookup function. It is used when the name to
+   * look up is computed rather than a literal.
+   */
   private final Map<String, Long> largest = new HashMap<>();
 
   private final Deque<Map<String, Long>> scopes = new ArrayDeque<>();
@@ -92,10 +113,11 @@ final class TemplateSizes {
   }
 
   /**
-   * The most bytes by which a task's variables, host name, mounts and files exceed their templates.
+   * Returns the maximum number of bytes by which expansion enlarges a task's environment variables,
+   * host name, mounts and files.
    *
-   * @param runs the further variables of each run that can have tasks
-   * @return empty if it has no templates
+   * @param runs the additional environment variables of each job run that can have tasks
+   * @return the number of bytes, or an empty optional if the service uses no templates
    */
   static OptionalLong growth(
       ServiceSpec spec,
@@ -148,7 +170,11 @@ final class TemplateSizes {
     }
   }
 
-  /** Returns their growth. They read each other as written; other templates read them filled in. */
+  /**
+   * Records the sizes of the environment variables, and returns their total growth through
+   * expansion. Variables see each other's unexpanded values, whereas all other templates see the
+   * expanded values.
+   */
   private long addVariables(List<Map.Entry<String, String>> variables) {
     variables.forEach(each -> addLookUp("env", each.getKey(), bytes(each.getValue())));
     Map<String, Long> filled = new HashMap<>();
@@ -185,7 +211,10 @@ final class TemplateSizes {
     return size >= MAX_OUTPUT || work > MAX_WORK ? MAX_OUTPUT + bytes(text) : size;
   }
 
-  /** Whether the analysis may continue. */
+  /**
+   * Adds the cost of one step to the work done, and returns whether the analysis is still within
+   * its limit.
+   */
   private boolean spend(long characters) {
     work += WORK_OF_STEP + characters;
     return work <= MAX_WORK;
@@ -241,7 +270,10 @@ final class TemplateSizes {
     return size;
   }
 
-  /** An assignment never lowers a size, because its branch may not be taken. */
+  /**
+   * Records the size of a template variable that is declared or assigned. An assignment never
+   * lowers the size, because its branch may not be executed.
+   */
   private void set(Action action, int index, long size) {
     String name = action.variables().get(index);
     if (action.declares()) {
@@ -272,7 +304,10 @@ final class TemplateSizes {
     return spend(0) ? Math.min(MAX_OUTPUT, result((Application) term)) : MAX_OUTPUT;
   }
 
-  /** {@code .Service.Labels.} stands for all labels, which are longer than any of them. */
+  /**
+   * Maps a path with an empty label key, such as {@code .Service.Labels.}, to the whole label map,
+   * whose size is an upper bound for any single label.
+   */
   private static String withoutEmptyKey(String path) {
     return path.endsWith("Labels.") ? Group.LABELS : path;
   }
@@ -280,7 +315,7 @@ final class TemplateSizes {
   private long result(Application call) {
     List<Term> terms = call.arguments();
     if (terms.isEmpty()) {
-      return 1; // println
+      return 1; // A println without arguments prints a newline.
     }
     List<Long> sizes = terms.stream().map(this::value).toList();
     long printed = sizes.stream().mapToLong(size -> size + 1).sum();
@@ -315,7 +350,10 @@ final class TemplateSizes {
     return new String(payload.data().bytes(), UTF_8);
   }
 
-  /** Half a surrogate pair counts for two, because a template can join it with another. */
+  /**
+   * Returns the size of a text in UTF-8. An unpaired surrogate counts as two bytes, because a
+   * template can join it with another surrogate.
+   */
   private static long bytes(String text) {
     long bytes = 0;
     for (int i = 0; i < text.length(); i++) {

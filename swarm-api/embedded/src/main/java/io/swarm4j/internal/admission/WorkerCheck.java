@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses changes to a declared worker that would break what its code relies on. */
+/**
+ * Rejects changes to the service of a declared worker (see {@link io.swarm4j.Workers}) that would
+ * break guarantees on which the worker's code relies.
+ */
 public final class WorkerCheck {
   private static final List<String> LABELS =
       List.of(WorkerLabels.KIND, WorkerLabels.DECLARATION, WorkerLabels.SEEN);
@@ -23,7 +26,10 @@ public final class WorkerCheck {
     this.after = after;
   }
 
-  /** Refuses a spec that a worker must not get. Any other service just must not become one. */
+  /**
+   * Rejects a spec that changes a protected field of a declared worker, or that turns an ordinary
+   * service into a worker.
+   */
   public static void keeps(@Nullable ServiceSpec before, ServiceSpec after) {
     if (before == null || !WorkerLabels.isWorker(before)) {
       Check.of("ServiceSpec")

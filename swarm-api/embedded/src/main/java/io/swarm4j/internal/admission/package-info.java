@@ -1,6 +1,8 @@
 /**
- * <strong>Not API.</strong> Judges requests before they are stored: what they must satisfy beyond
- * their own fields.
+ * Validates requests against the swarm's state, admission hooks and quotas before they are stored.
+ * Start reading at {@link AdmissionChain}.
+ *
+ * <p><strong>Not API.</strong> This package may change without notice.
  */
 @NullMarked
 package io.swarm4j.internal.admission;

@@ -10,17 +10,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What it means to apply a spec to a service that exists. A spec that is applied again undoes
- * nothing that the swarm has done for it since: it keeps the digest of the image, the counter of
- * forced updates and the replicas of an autoscaler, and does not restart an abandoned release.
+ * The result of applying a spec to an existing service.
  *
- * @param spec what the service shall have now, as admission has left it
- * @param isAbandoned whether the spec that was asked for is of an abandoned release
+ * <p>Applying the same spec again does not undo what the swarm has done in the meantime. The
+ * service keeps its image digest, its forced-update counter and the replicas set by an autoscaler.
+ * A release that was aborted or rolled back ("abandoned") is not started again.
+ *
+ * @param spec the spec to store, including any changes made by admission hooks
+ * @param isAbandoned whether the requested spec is that of an abandoned release, and was therefore
+ *     not applied
  */
 public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
 
   /**
-   * @param retries whether the request asks for an abandoned release to be tried again
+   * Computes the spec that results from applying {@code asked} to an existing service.
+   *
+   * @param retries whether to start the release again even if it was previously aborted or rolled
+   *     back
    */
   static AppliedSpec of(
       Service present,
@@ -49,7 +55,11 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
         true);
   }
 
-  /** Whether a service runs, or has abandoned, the image of a spec, with or without a digest. */
+  /**
+   * Returns whether the image of {@code spec} is the image of the service's current spec or of its
+   * aborted or rolled-back release. An image without a digest also matches the same image with a
+   * digest.
+   */
   public static boolean knowsImage(Service service, ServiceSpec spec) {
     ServiceSpec abandoned = abandoned(service);
     return hasImage(service.spec(), spec) || (abandoned != null && hasImage(abandoned, spec));
@@ -75,7 +85,10 @@ public record AppliedSpec(ServiceSpec spec, boolean isAbandoned) {
     return spec.equals(present.spec()) ? spec : admission.changedService(present, spec);
   }
 
-  /** Whether a spec is the abandoned one, but for its replicas. */
+  /**
+   * Returns whether a spec equals the spec of the aborted or rolled-back release, ignoring the
+   * number of replicas.
+   */
   private static boolean isAgain(ServiceSpec abandoned, ServiceSpec next, ServiceSpec asked) {
     ServiceSpec counted = next.withTask(next.task().withForceUpdate(asked.task().forceUpdate()));
     return withCounterOf(abandoned, counted)

@@ -12,14 +12,20 @@ import io.swarm4j.time.Chance;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** Implements the changes of the swarm's own settings. */
+/** Implements changes to the cluster-wide settings. */
 public record ClusterApi(Host host) {
-  /** Replaces the swarm's settings, if they are still at the given version. */
+  /**
+   * Replaces the cluster's settings. The stage fails if the cluster's version is no longer {@code
+   * version}.
+   */
   public CompletionStage<Cluster> update(long version, ClusterSpec spec) {
     return update(version, spec, (state, same) -> same);
   }
 
-  /** The same together with another change of the swarm: both, or neither. */
+  /**
+   * Replaces the cluster's settings and applies {@code change} to the cluster in one transaction.
+   * The stage fails if the cluster's version is no longer {@code version}.
+   */
   public CompletionStage<Cluster> update(
       long version, ClusterSpec spec, BiFunction<State, Cluster, Cluster> change) {
     return host.submit(
@@ -46,7 +52,10 @@ public record ClusterApi(Host host) {
         });
   }
 
-  /** Raises the swarm's feature level to that of this version, once all nodes know it. */
+  /**
+   * Raises the swarm's feature level to the level of this release, provided that all nodes support
+   * that level.
+   */
   public CompletionStage<Cluster> finishUpgrade() {
     return host.submit(
         tx -> {
@@ -56,9 +65,10 @@ public record ClusterApi(Host host) {
   }
 
   /**
-   * The same with an unlock key if its spec asks for one, and only then.
+   * Returns the cluster with an unlock key if its spec enables auto-lock, and without a key
+   * otherwise.
    *
-   * @throws ConflictException if it asks for one and the managers are not processes
+   * @throws ConflictException if auto-lock is enabled but the managers are not separate processes
    */
   public static Cluster locked(Cluster cluster, boolean processes) {
     boolean wanted = cluster.spec().autoLock();
