@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Waits until the committed state satisfies a condition. The condition may be a user's, so it is
- * tested where it can block, one test at a time.
+ * Waits until the committed state satisfies a condition. The condition may be user code, so it is
+ * evaluated on a thread that may block, and never concurrently with itself.
  */
 final class ConditionWait {
   private final StateAccess state;
@@ -29,7 +29,10 @@ final class ConditionWait {
     this.caughtUp = state.caughtUp().toCompletableFuture();
   }
 
-  /** Completes the result with whether the condition came to hold in time. */
+  /**
+   * Starts waiting. The result completes with true once the condition holds, or with false if it
+   * still does not hold after the timeout.
+   */
   void begin(Loop loop, Executor callbacks, Duration timeout) {
     long start = state.known().revision();
     boolean current = caughtUp.isDone();
@@ -69,7 +72,9 @@ final class ConditionWait {
         result.complete(holds);
       }
     } catch (RuntimeException | Error failure) {
-      if (last) { // until then it may fail for lack of what it waits for
+      // Earlier exceptions are ignored, because the condition may read an object that does not
+      // exist yet.
+      if (last) {
         result.completeExceptionally(failure);
       }
     }

@@ -23,12 +23,21 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when waiting for a stack is of no use any more. For one wait, on its loop. */
+/**
+ * Detects that a stack cannot converge, so that a wait for the stack can end before its timeout. An
+ * instance belongs to a single wait and is confined to that wait's event loop.
+ */
 final class DeadEnd {
-  /** How long the other services get to show their problems, too. */
+  /**
+   * How long the wait continues after one service has failed permanently, so that the problems of
+   * other services can be reported too.
+   */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
-  /** How long tasks may crash after all that they could be waiting for is ready. */
+  /**
+   * How long tasks may keep crashing after all other services, which they might need, have become
+   * ready.
+   */
   private static final Duration CRASH_GRACE = Duration.ofSeconds(10);
 
   private static final int MAX_CRASHES = 3;
@@ -37,7 +46,10 @@ final class DeadEnd {
   private final Host host;
   private final List<ServiceId> services;
 
-  /** Whether no node with other images or ports can join. */
+  /**
+   * Whether the swarm is embedded in this JVM, in which case no node with other images or free
+   * ports can join.
+   */
   private final boolean embedded;
 
   private final long firstRevision;
@@ -51,12 +63,20 @@ final class DeadEnd {
     this.firstRevision = host.known().revision();
   }
 
-  /** Whether time alone can bring the end. */
+  /**
+   * Returns whether a grace period is running, so that {@link #isReached} may become true without
+   * any change to the state.
+   */
   boolean isNear() {
     return doomedSince != null || crashingSince != null;
   }
 
-  /** Looks at the stack, whose services have those outcomes, or null while they have none. */
+  /**
+   * Returns whether further waiting for the stack is pointless, and starts or resets the grace
+   * periods.
+   *
+   * @param outcomes returns the outcome of each service, or null if the service has no outcome yet
+   */
   boolean isReached(
       View known, Function<ServiceId, @Nullable Convergence> outcomes, MonotonicTime now) {
     View view = Confinement.withNodes(known);
@@ -112,7 +132,11 @@ final class DeadEnd {
     return ImageSupport.best(nodes, node -> true, image);
   }
 
-  /** The most failures that one slot has had. Containers may be waiting for the world outside. */
+  /**
+   * Returns the highest number of task failures in any one slot of the service. Returns 0 for jobs,
+   * for services that were updated, and for containers outside a Compose project, which may be
+   * waiting for an external system.
+   */
   private int crashes(View view, Service service) {
     if (service.updateStatus() != null
         || service.spec().mode().isJob()
@@ -125,7 +149,10 @@ final class DeadEnd {
     return bySlot.values().stream().max(Integer::compare).orElse(0);
   }
 
-  /** Those during this wait, unless a fault has killed them. */
+  /**
+   * Returns the service's tasks that have failed during this wait, excluding tasks that were
+   * killed, for example by fault injection.
+   */
   private List<Task> failures(View view, Service service) {
     return view.tasksOf(service.id()).stream()
         .filter(task -> TaskEnds.isOwnFailure(task) && task.meta().version() > firstRevision)

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * A watch that resubscribes at the current revision after a gap: when it was too slow, or its
- * manager has installed a snapshot. Thread-safe.
+ * A watch that resubscribes at the current revision when it misses changes. Changes are missed if
+ * the listener is too slow or the manager installs a snapshot. This class is thread-safe.
  */
 public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   private final StateAccess state;
@@ -30,9 +30,9 @@ public final class EndlessWatch implements ChangeFeed.Listener, AutoCloseable {
   }
 
   /**
-   * Watches all commits after a revision.
+   * Starts watching all commits after the revision {@code after}.
    *
-   * @param onGap told the last revision before a gap, once what follows the gap is watched
+   * @param onGap called with the last revision before a gap, after the watch has resubscribed
    */
   public static AutoCloseable begin(
       StateAccess state,

@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A node's volumes, with a guard against removing those that its tasks use. The swarm releases a
- * volume whose data is removed.
+ * Wraps the volumes of a node to reject the removal of a volume that a task uses. When a volume's
+ * data is removed, the volume is also released in the swarm's state.
  *
- * @param volumes as the node's runtime keeps them
+ * @param volumes the volumes of the node's runtime
  */
 record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volumes {
 
@@ -30,13 +30,15 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
   @Override
   public CompletionStage<Boolean> remove(String name) {
     RequestContext context = host.context();
-    // A read, which a worker can do as well: what is removed is no part of the state.
+    // Checking for users needs only a read, which also works on a worker node. The volume's data is
+    // not part of the swarm's state.
     return host.forUsers(
         host.state().caughtUp().thenCompose(done -> removeIfUnused(context, name)));
   }
 
   private CompletionStage<Boolean> removeIfUnused(RequestContext context, String name) {
-    View view = host.confined().known(); // the volumes of tenants have other names on nodes
+    // Only the default scope matters, because tenants' volumes have different names on the node.
+    View view = host.confined().known();
     List<Task> users =
         view.tasksOn(node).stream().filter(task -> isUser(task, name, view)).toList();
     if (!users.isEmpty()) {
@@ -60,7 +62,10 @@ record GuardedVolumes(Host host, NodeId node, Volumes volumes) implements Volume
                         : CompletableFuture.completedFuture(false));
   }
 
-  /** A task that has got the volume meanwhile keeps it, and finds it empty. */
+  /**
+   * Releases a volume in the swarm's state after its data has been removed. If a task has started
+   * to use the volume in the meantime, the task keeps the now empty volume.
+   */
   private CompletionStage<Boolean> release(RequestContext context, VolumeId id) {
     return host.submit(
         context,

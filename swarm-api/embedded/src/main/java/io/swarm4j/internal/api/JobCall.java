@@ -36,11 +36,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts one run of a job, and waits for its result.
+ * Starts one run of a job and waits for its result.
  *
- * <p>The run carries the id of the call, so a request whose answer was lost can be repeated. The
- * call looks at every commit, because a busy job soon forgets its runs. Its state belongs to the
- * loop of the watches.
+ * <p>The run is tagged with the id of this call, so the start request can be retried safely when
+ * its response is lost. The call inspects every commit, because a busy job soon discards its
+ * finished runs. The mutable state is confined to the watch loop.
  */
 final class JobCall {
   private static final int MAX_PARAMETER_BYTES = 4 * 1024;
@@ -131,10 +131,14 @@ final class JobCall {
   }
 
   private <T> CompletionStage<T> submit(Function<Transaction, T> request) {
-    return host.admit(context.renewed(), request); // the call has a timeout of its own
+    // Each request gets a new deadline, because the call has its own timeout.
+    return host.admit(context.renewed(), request);
   }
 
-  /** Returns what keeps the run from starting; empty if it has started, now or before. */
+  /**
+   * Starts the run unless it has already been started. Returns an empty string if the run exists
+   * now, and otherwise the reason why it cannot start yet.
+   */
   private String start(Transaction tx) {
     if (result.isDone()) {
       return "the call is over";
@@ -159,7 +163,10 @@ final class JobCall {
     return "";
   }
 
-  /** The leader may not have heard of this node's declarations yet. */
+  /**
+   * Returns whether this node declares the job as a worker. The leader may not have received the
+   * declaration yet.
+   */
   private boolean isDeclaredHere() {
     return host.options().addedRuntimes().stream()
         .flatMap(runtime -> runtime instanceof Workers own ? own.specs().stream() : Stream.empty())
@@ -238,7 +245,9 @@ final class JobCall {
     result.completeExceptionally(new ConflictException(name() + " has not completed: " + why));
   }
 
-  /** What the first task of a run that has a result has answered. */
+  /**
+   * Returns the result of a job run, taken from the first completed task that reported a result.
+   */
   static Optional<String> result(State state, Service service, JobRun run) {
     return tasks(state, service, run)
         .filter(task -> task.state() == TaskState.COMPLETE)

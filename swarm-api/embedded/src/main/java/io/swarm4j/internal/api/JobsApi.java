@@ -40,7 +40,7 @@ public record JobsApi(Host host) implements Jobs {
     return host.submit(tx -> start(tx, find(tx, job), parameters));
   }
 
-  /** Bytes of the names and values of a run's parameters. */
+  /** Returns the total size in bytes of the names and values of a job run's parameters. */
   public static int size(Map<String, String> parameters) {
     long bytes = 0;
     for (Map.Entry<String, String> each : parameters.entrySet()) {

@@ -5,13 +5,13 @@ import io.swarm4j.stream.LogSubscription;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests log lines ahead of a reader, bounded by bytes because a line can have a megabyte.
- * Thread-safe.
+ * Prefetches log lines for a reader. The prefetch is limited by bytes rather than lines, because a
+ * single line can be a megabyte long. This class is thread-safe.
  */
 final class LogPrefetch {
   private static final int MAX_BYTES = 256 << 10;
 
-  /** What a line takes beside its text. */
+  /** The estimated memory overhead of a log line in addition to its text, in bytes. */
   private static final int LINE_BYTES = 96;
 
   private volatile @Nullable LogSubscription subscription;
@@ -23,7 +23,9 @@ final class LogPrefetch {
     begun.request(1);
   }
 
-  /** A line has arrived, and waits for the reader. */
+  /**
+   * Accounts for a line that has been buffered, and requests the next line if the buffer has room.
+   */
   void arrived(LogEntry entry) {
     boolean hasRoom;
     synchronized (this) {
@@ -36,7 +38,10 @@ final class LogPrefetch {
     }
   }
 
-  /** The reader has taken a line. */
+  /**
+   * Accounts for a line that the reader has consumed, and resumes prefetching once the buffer is
+   * half empty.
+   */
   void taken(LogEntry entry) {
     boolean resumes;
     synchronized (this) {

@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Finds objects as Docker does: by whole id, then by name, then by unique id prefix. */
+/** Finds objects as Docker does: by full id, then by name, then by unique id prefix. */
 final class Lookup {
   private Lookup() {}
 
@@ -38,7 +38,7 @@ final class Lookup {
       meant = state.serviceNamed(key);
     }
     if (meant != null) {
-      return meant; // without a look at all others
+      return meant; // An exact match avoids scanning all services.
     }
     return find(
         "service",
@@ -47,13 +47,21 @@ final class Lookup {
         Service::name);
   }
 
-  /** The same, or the one service that has this name within its stack. Not for what writes. */
+  /**
+   * Finds a service like {@link #service}, but also accepts a name without its stack prefix if that
+   * name is unique. Requests that write must not use this looser lookup.
+   */
   static Service serviceOfAnyStack(State state, String key) {
     List<Service> named = ServiceNames.matching(state, key);
     return named.size() == 1 ? named.get(0) : service(state, key);
   }
 
-  /** The task in a slot such as {@code web.2}, also within a stack; null if the key names none. */
+  /**
+   * Returns the task in the slot that a key such as {@code web.2} names, or null if the key is not
+   * a slot of an existing service. The stack prefix of the service name may be omitted.
+   *
+   * @throws NotFoundException if the service exists but the slot has no task
+   */
   static @Nullable Task taskInSlot(State state, String key) {
     int dot = key.indexOf('.');
     if (dot < 0 || state.serviceNamed(key) != null) {
@@ -63,7 +71,7 @@ final class Lookup {
     try {
       name = serviceOfAnyStack(state, key.substring(0, dot)).name() + key.substring(dot);
     } catch (NotFoundException noService) {
-      return null; // the caller's error quotes the whole key
+      return null; // The caller reports the error with the full key.
     }
     Task task = taskNamed(state, name);
     if (task == null) {
@@ -98,7 +106,10 @@ final class Lookup {
     return find("task", key, state.tasks(), task -> task.id().toString());
   }
 
-  /** The task that {@code service.slot} or {@code service.slot.id} means; null if there is none. */
+  /**
+   * Returns the task for a name of the form {@code service.slot} or {@code service.slot.id}, or
+   * null if there is no such task.
+   */
   private static @Nullable Task taskNamed(State state, String name) {
     int first = name.indexOf('.');
     if (first < 0) {
@@ -122,7 +133,10 @@ final class Lookup {
         .orElse(null);
   }
 
-  /** The slots that a number, or the id or host name of a node, stands for. */
+  /**
+   * Returns the slots that {@code key} names. The key is a slot number, or the id or host name of a
+   * node if the service is global.
+   */
   private static List<SlotKey> slots(State state, Service service, String key) {
     if (!service.spec().mode().isGlobal()) {
       return key.matches("[0-9]{1,9}")
@@ -135,7 +149,7 @@ final class Lookup {
         .toList();
   }
 
-  /** The task with a whole id; null if there is none. */
+  /** Returns the task with the given full id, or null if there is no such task. */
   static @Nullable Task taskWithId(State state, String id) {
     return byId(id, whole -> state.task(TaskId.parse(whole)));
   }

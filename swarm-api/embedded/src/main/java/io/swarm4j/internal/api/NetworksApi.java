@@ -40,7 +40,10 @@ import org.slf4j.LoggerFactory;
 public record NetworksApi(Host host) implements Networks {
   private static final Logger LOG = LoggerFactory.getLogger(NetworksApi.class);
 
-  /** Longer than tasks usually get to stop. */
+  /**
+   * How long the removal of a network waits for the tasks of removed services to stop. The limit
+   * exceeds the usual stop grace period.
+   */
   private static final Duration LAST_TASKS_LIMIT = Duration.ofSeconds(45);
 
   @Override
@@ -53,7 +56,7 @@ public record NetworksApi(Host host) implements Networks {
     return host.submit(tx -> create(tx, spec, host.ids().network()));
   }
 
-  /** Creates a network, unless it exists with this spec. */
+  /** Creates a network, unless a network with the same name and spec already exists. */
   public void apply(Transaction tx, NetworkSpec spec, NetworkId id) {
     Network present = tx.networkNamed(spec.name());
     if (present == null || !AdmissionRun.wouldBecome(spec, present)) {
@@ -105,13 +108,19 @@ public record NetworksApi(Host host) implements Networks {
     return Lookup.network(state, network);
   }
 
-  /** A network that is predefined on each node; null if that is not it. */
+  /**
+   * Returns the predefined node-local network with the given name or id, such as {@code host}, or
+   * null if no predefined network matches.
+   */
   private static @Nullable Network builtIn(State state, String network) {
     Network found = NetworkLookup.find(state, network);
     return found == null || state.network(found.id()) != null ? null : found;
   }
 
-  /** Whether all that keeps a network is that tasks of removed services have not ended yet. */
+  /**
+   * Returns whether the network is in use only by tasks of removed services, so that waiting will
+   * free it.
+   */
   private static boolean awaitsTasks(State state, NetworkId id) {
     Network network = state.network(id);
     if (network == null) {
@@ -121,7 +130,7 @@ public record NetworksApi(Host host) implements Networks {
     for (Service service : state.services()) {
       if (uses(state, service, network)) {
         if (!service.isRemoved()) {
-          return false; // no waiting would help
+          return false; // A live service uses the network, so waiting would not help.
         }
         waits |= !state.tasksOf(service.id()).isEmpty();
       }
@@ -136,7 +145,10 @@ public record NetworksApi(Host host) implements Networks {
         || isOnUnnamed(state, service, network);
   }
 
-  /** The tasks of a scope are on networks that their spec does not name. */
+  /**
+   * Returns whether a task of a service in a named scope is attached to the network. Such tasks are
+   * also attached to networks that their spec does not list.
+   */
   private static boolean isOnUnnamed(State state, Service service, Network network) {
     return !service.scope().isEmpty()
         && state.tasksOf(service.id()).stream()
@@ -146,9 +158,11 @@ public record NetworksApi(Host host) implements Networks {
   }
 
   private static void requireUnused(State state, Network network) {
-    State seen = network.spec().ingress() ? Confinement.whole(state) : state; // all scopes share it
+    // All scopes share the ingress network.
+    State seen = network.spec().ingress() ? Confinement.whole(state) : state;
     List<Service> services = new ArrayList<>(seen.services());
-    services.sort(Comparator.comparing(Service::isRemoved)); // those that only end need no remedy
+    // Report live services first, because removed services release the network without user action.
+    services.sort(Comparator.comparing(Service::isRemoved));
     for (Service service : services) {
       if (service.isRemoved() && seen.tasksOf(service.id()).isEmpty()) {
         continue;
@@ -217,7 +231,10 @@ public record NetworksApi(Host host) implements Networks {
     return holdings().of(get(network).id());
   }
 
-  /** Tenants hold addresses of the operator's ingress network, too. */
+  /**
+   * Returns the address allocations that the caller may see. The operator sees all scopes, because
+   * tenants also hold addresses in the operator's ingress network.
+   */
   private Holdings holdings() {
     return Holdings.of((host.isTenant() ? host : host.whole()).view());
   }

@@ -38,8 +38,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link Nodes}: changes node objects on the leader, and starts and halts the nodes of
- * this JVM.
+ * Implements {@link Nodes}. Node objects are changed in transactions on the leader, and nodes in
+ * this JVM are started and halted directly.
  */
 public record NodesApi(Host host) implements Nodes {
   private static final Duration JOIN_LIMIT = Duration.ofSeconds(30);
@@ -75,8 +75,8 @@ public record NodesApi(Host host) implements Nodes {
     if (!host.nodes().haltNode(id)) {
       throw new NotFoundException("node " + node + " does not run in this JVM");
     }
-    // The managers see the broken connection a moment later; calls that follow must not overtake
-    // it.
+    // The managers detect the broken connection slightly later. Wait for that, so that subsequent
+    // calls no longer see the node as ready.
     host.watches()
         .await(
             view -> {
@@ -236,7 +236,8 @@ public record NodesApi(Host host) implements Nodes {
               tx.delete(present.id());
               return present.id();
             })
-        .thenAcceptAsync(host.nodes()::haltNode, host.watches().callbacks()); // it blocks
+        // Halting a node blocks.
+        .thenAcceptAsync(host.nodes()::haltNode, host.watches().callbacks());
   }
 
   @Override

@@ -17,27 +17,32 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies users' update functions by compare-and-set, so that none runs on the control loop: the
- * leader stores a result only if the spec is still the one that the function was given, and the
- * function is called again otherwise. Thread-safe.
+ * Applies users' update functions with compare-and-set, so that user code never runs on the control
+ * loop.
+ *
+ * <p>The leader stores the function's result only if the spec is still the one that the function
+ * received. Otherwise the function is called again with the current spec, so it may run several
+ * times for one update. The only state is the latest pending update of each thread and object. This
+ * class is thread-safe.
  */
 public final class OptimisticUpdates {
   private final Host host;
 
   /**
-   * The updates that one thread makes to one object keep their order, also when one is repeated.
+   * The latest pending update of each thread and object. The next update waits for it, so that a
+   * thread's updates to one object stay in order even if one is retried.
    */
   private final Map<Origin, CompletionStage<?>> latest = new ConcurrentHashMap<>();
 
   private record Origin(Thread caller, String object) {}
 
   /**
-   * An update of a spec {@code S} of an object {@code T}.
+   * An update of an object of type {@code T} whose spec has the type {@code S}.
    *
-   * @param object names what is updated
-   * @param read finds the current spec
-   * @param change the user's function
-   * @param write prepares the request that stores a new spec
+   * @param object a description of the object, such as {@code service web}
+   * @param read reads the current spec from a state
+   * @param change the user's update function
+   * @param write prepares the request that stores the new spec
    */
   record Update<S, T>(
       String object,
@@ -72,11 +77,11 @@ public final class OptimisticUpdates {
     try {
       return update.read().apply(host.known());
     } catch (SwarmException unknownHere) {
-      return null; // the leader may be creating it, and has the last word
+      return null; // The object may not have been replicated here yet, so let the leader decide.
     }
   }
 
-  @SuppressWarnings("unchecked") // only this update's request throws it
+  @SuppressWarnings("unchecked") // Outdated always holds a spec of this update.
   private <S, T> CompletionStage<T> attempt(
       RequestContext context, Update<S, T> update, @Nullable S seen, int conflicts) {
     if (!context.mayRetry(conflicts)) {
@@ -104,7 +109,11 @@ public final class OptimisticUpdates {
                     : CompletableFuture.failedFuture(failure));
   }
 
-  /** A failure of the function counts only if it was given the current spec, like a result. */
+  /**
+   * Calls the user's function and returns the request that stores its result. If the function
+   * throws, the request rethrows the exception, so the exception reaches the caller only if the
+   * function saw the current spec.
+   */
   private static <S, T> CompletionStage<Function<Transaction, T>> request(
       Update<S, T> update, @Nullable S seen, UpdateCall call) {
     if (seen == null) {
@@ -132,7 +141,7 @@ public final class OptimisticUpdates {
             + " s; this update was not stored. Try again");
   }
 
-  /** Ends a request whose function was given another spec than the current one. */
+  /** Thrown to abort a request whose update function received a spec that is no longer current. */
   private static final class Outdated extends RuntimeException implements Provisional {
     private static final long serialVersionUID = 1L;
     private final transient Object present;

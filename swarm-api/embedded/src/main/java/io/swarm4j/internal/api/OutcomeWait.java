@@ -27,11 +27,21 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until several services have an outcome at the same revision. Looks whenever something
- * changes, and when time alone may have decided; runs on the loop for watchers.
+ * Waits until each of several services has converged or failed, as seen in a single revision of the
+ * state.
+ *
+ * <p>The services are evaluated after every relevant change, and on a timer when the passing of
+ * time alone can decide the outcome. Before an outcome is reported, the wait lets the data plane
+ * apply that revision and then evaluates the services again. This adds a short delay, but a
+ * converged service is then reachable.
+ *
+ * <p>The timers and the watch of a wait are confined to the watch loop.
  */
 final class OutcomeWait {
-  /** How soon closed ports, or the lack of a leader, are looked at again. */
+  /**
+   * The polling interval while the outcome depends on something that produces no state change, such
+   * as an unopened port or a missing leader.
+   */
   private static final Duration AGAIN = Duration.ofMillis(200);
 
   private final Host host;
@@ -47,7 +57,10 @@ final class OutcomeWait {
   private boolean confirming;
   private boolean late;
 
-  /** Whether one of the services depends on others, whose changes then matter, too. */
+  /**
+   * Whether any awaited service depends on other services. If so, every change to the state
+   * triggers a new evaluation.
+   */
   private volatile boolean dependent;
 
   private OutcomeWait(
@@ -66,11 +79,12 @@ final class OutcomeWait {
   }
 
   /**
-   * Begins to wait.
+   * Starts waiting for the services.
    *
-   * @param steady how long tasks have to run before they count
-   * @param deadEnd ends the wait before its time; null if nothing does
-   * @return the outcomes, in the order of {@code services}; fails when the swarm is closed
+   * @param steady how long a task must have been running before it counts as running
+   * @param deadEnd ends the wait early if the services cannot converge; null to wait until the
+   *     timeout
+   * @return the outcomes in the order of {@code services}; the stage fails if the swarm is closed
    */
   static CompletionStage<Map<ServiceId, Convergence>> begin(
       Host host,
@@ -159,7 +173,10 @@ final class OutcomeWait {
     next = wait == null ? Timer.NONE : loop.schedule(wait, this::check);
   }
 
-  /** The state that was judged is in force for traffic, too, if it still is the same. */
+  /**
+   * Evaluates the services again after the data plane has caught up, and completes the wait if they
+   * all still have an outcome.
+   */
   private void confirm() {
     confirming = false;
     Map<ServiceId, Convergence> outcomes = outcomes(host.known());
@@ -180,14 +197,18 @@ final class OutcomeWait {
     for (ServiceId id : services) {
       Convergence outcome = present(view, id).judge(id);
       if (outcome == null || outcome instanceof Convergence.TimedOut) {
-        return null; // a paused node can become active while there is time left
+        // The service waits for a paused node, which may be reactivated before the timeout.
+        return null;
       }
       outcomes.put(id, outcome);
     }
     return outcomes;
   }
 
-  /** How long nothing but a change of the state can bring an outcome; null for ever. */
+  /**
+   * Returns how long to wait before evaluating the services again if the state does not change, or
+   * null if only a state change can produce an outcome.
+   */
   private @Nullable Duration untilNext(View view) {
     List<Duration> waits = new ArrayList<>();
     for (ServiceId id : services) {

@@ -18,13 +18,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds an address at which clients reach a published port of a service.
+ * Finds an address at which clients can reach a published port of a service.
  *
- * @param running host names of the nodes that run in this process; empty if nodes run elsewhere
+ * @param running the host names of the nodes that run in this process; empty if the nodes run in
+ *     other processes
  */
 record PublishedPorts(View view, Service service, Set<String> running) {
 
-  /** The leader comes first: it has just answered, so it is known to be alive. */
+  /**
+   * Orders nodes by host name, with the leader first. The leader has just responded, so it is known
+   * to be alive.
+   */
   private static final Comparator<Node> BEST_FIRST =
       Comparator.comparing((Node node) -> node.manager() == null || !node.manager().leader())
           .thenComparing(Node::hostname);
@@ -50,7 +54,10 @@ record PublishedPorts(View view, Service service, Set<String> running) {
                         + " is not open on any node; await the service first"));
   }
 
-  /** The address of one task: its node's for a port in host mode, else its own. */
+  /**
+   * Returns the URI of a port of one specific task. The URI uses the node's address if the port is
+   * published in host mode, and the task's own address otherwise.
+   */
   URI uri(Task task, int number, NetworkAccess network) {
     String name = view.nameOf(task);
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
@@ -115,7 +122,10 @@ record PublishedPorts(View view, Service service, Set<String> running) {
             .anyMatch(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING);
   }
 
-  /** The node's address, unless the port is bound to other addresses only. */
+  /**
+   * Returns the node's address, or the port's first bind address if the port is bound only to other
+   * specific addresses.
+   */
   private static String host(Node node, PortSpec port) {
     String own = node.status().address();
     List<String> addresses = port.bind().stream().filter(PublishedPorts::isOneAddress).toList();

@@ -18,10 +18,13 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
-/** A pull subscription to task logs: a queue of lines with bounded prefetch. */
+/**
+ * A pull subscription to task logs, which buffers a bounded amount of lines in a queue until the
+ * reader takes them.
+ */
 final class QueuedLogs implements Logs, LogReceiver {
 
-  /** How much virtual time a reader lets pass before it is certain that no line will come. */
+  /** How much virtual time a reader waits for the next line before it gives up. */
   private static final Duration VIRTUAL_LIMIT = Duration.ofDays(1);
 
   private final Waiting waiting;
@@ -30,7 +33,10 @@ final class QueuedLogs implements Logs, LogReceiver {
   private final Condition arrived = lock.newCondition();
   private ArrayDeque<LogEntry> entries = new ArrayDeque<>();
 
-  /** What the reader has for itself: it takes all that is there at once. */
+  /**
+   * The lines that only the reader's thread accesses. When this queue is empty, the reader takes
+   * all pending lines at once under the lock.
+   */
   private ArrayDeque<LogEntry> own = new ArrayDeque<>();
 
   private final List<LogGap> gaps = new ArrayList<>();
@@ -38,9 +44,9 @@ final class QueuedLogs implements Logs, LogReceiver {
   private boolean over;
 
   /**
-   * Without lines so far.
+   * Creates an empty queue.
    *
-   * @param onOver told once no more will come
+   * @param onOver called when the log stream has ended or is closed
    */
   QueuedLogs(Waiting waiting, Consumer<QueuedLogs> onOver) {
     this.waiting = waiting;

@@ -40,11 +40,21 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the calls of the linearizability check into calls of the API. Thread-safe. */
+/**
+ * Translates the operations of the linearizability checker into calls of the public API.
+ *
+ * <p>Each register of the checker is represented by a swarm object: a record, a pair of records, a
+ * service label, a node label, a stack or a scope's quota. This tests the API's real read and write
+ * paths, but limits the registers to a few small values. The class keeps no mutable state and is
+ * thread-safe.
+ */
 public final class Registers implements RegisterClient {
   private static final String LABEL = "register";
 
-  /** The value of two objects of which only one exists; no call can explain it. */
+  /**
+   * The value that is reported when only one of a register's two objects exists. No operation
+   * writes this value, so the checker reports a violation.
+   */
   private static final int TORN = -2;
 
   private static final Records.Codec<Integer> NUMBER =
@@ -65,16 +75,16 @@ public final class Registers implements RegisterClient {
   }
 
   /**
-   * On a swarm, which it does not close.
+   * Returns a client for an existing swarm. Closing the client does not close the swarm.
    *
-   * @param node host name of the node whose labels are registers
+   * @param node the host name of the node whose labels serve as registers
    */
   public static Registers of(Swarm swarm, String node) {
     return new Registers(swarm, node, () -> {});
   }
 
-  /** The same on a simulated manager. */
-  @SuppressWarnings("deprecation") // Swarm.on is for this library
+  /** Returns a client that sends its operations through a simulated manager. */
+  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for external users.
   public static Registers of(Time time, StateAccess state, NodeAccess nodes, String node) {
     Loop loop = time.newLoop("registers");
     Host host =
@@ -156,7 +166,10 @@ public final class Registers implements RegisterClient {
     return Result.of(high.value() << 1 | low.value(), 0);
   }
 
-  /** What a call that reads and writes makes of a value. */
+  /**
+   * Returns the value that a read-modify-write operation writes, given the register's current
+   * value.
+   */
   private static int next(Operation call, int present) {
     return call.type() == Type.INCREMENT ? (present + 1) % Operation.VALUES : call.value();
   }
@@ -246,7 +259,8 @@ public final class Registers implements RegisterClient {
     if (call.type() != Type.COMPARE_AND_SET) {
       return swarm.nodes().updateAsync(node, spec -> labelled(call, spec));
     }
-    // The rest of the spec has to be that of the version which the client names.
+    // Catch up first, because the rest of the spec must be that of the version that the operation
+    // expects.
     return host.state()
         .caughtUp()
         .thenApply(done -> labelled(call, Lookup.node(host.known(), node).spec()))

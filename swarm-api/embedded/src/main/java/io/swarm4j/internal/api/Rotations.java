@@ -50,7 +50,10 @@ final class Rotations {
         task.id(), view.nameOf(task), node == null ? "" : node.hostname(), means, confirmed);
   }
 
-  /** How a service's tasks get the new version; null if they do not use it. */
+  /**
+   * Returns how tasks with this container spec receive the new version of a secret or config, or
+   * null if they do not use it.
+   */
   private static @Nullable Means means(State state, ContainerSpec container, PayloadVersion news) {
     Means means = null;
     for (PayloadReference reference : container.payloads()) {
@@ -71,18 +74,24 @@ final class Rotations {
     return means;
   }
 
-  /** Whether running tasks do not get a new version by any other way than their end. */
+  /**
+   * Returns whether tasks with this container spec must be restarted to receive the new version of
+   * a secret or config.
+   */
   static boolean needsRestart(State state, ContainerSpec container, PayloadVersion news) {
     return means(state, container, news) == Means.RESTARTED;
   }
 
-  /** Whether a reference means any version of it. */
+  /** Returns whether a reference resolves to any version of the secret or config {@code which}. */
   static boolean uses(State state, PayloadReference reference, PayloadVersion which) {
     VersionedPayload used = VersionedNames.payload(state, reference);
     return used != null && used.which().isVersionOf(which);
   }
 
-  /** Whether a reference means some fixed version of it. */
+  /**
+   * Returns whether a reference is pinned to a fixed version of the secret or config {@code which},
+   * instead of following the latest version.
+   */
   static boolean pins(State state, PayloadReference reference, PayloadVersion which) {
     return !reference.follows(which) && uses(state, reference, which);
   }

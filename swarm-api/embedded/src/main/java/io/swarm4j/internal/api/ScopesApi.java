@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link Scopes} as transactions on the leader.
  *
- * @param host not confined
- * @param facade makes the API on a confined host
+ * @param host the root host, which sees all scopes
+ * @param facade creates the {@link Swarm} API for a host that is confined to one scope
  */
 public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scopes {
 
@@ -60,7 +60,7 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
     return tx.put(scope);
   }
 
-  /** Creates a scope, or changes its quota. */
+  /** Creates a scope, or changes its quota if the scope already exists. */
   public static void apply(Transaction tx, String name, ScopeQuota quota, ScopeId id) {
     Scope present = tx.scopeNamed(name);
     if (present == null || present.isRemoved()) {
@@ -88,7 +88,9 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
 
   @Override
   public Swarm open(ScopeId id) {
-    Scope known = host.known().scope(id); // each call of its API checks that it is still there
+    // A stale view suffices, because each call of the scope's API checks that the scope still
+    // exists.
+    Scope known = host.known().scope(id);
     Scope scope = known == null ? host.view().scope(id) : known;
     if (scope == null || scope.isRemoved()) {
       throw NotFoundException.of("scope", id.toString());
@@ -135,7 +137,10 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
     return changeQuota(name, present -> quota);
   }
 
-  /** Changes a quota in one request, so that no other change is lost; on the control loop. */
+  /**
+   * Changes the quota of a scope atomically, so that concurrent changes are not lost. The function
+   * runs on the control loop and must not block.
+   */
   public CompletionStage<Scope> changeQuota(String name, UnaryOperator<ScopeQuota> change) {
     return host.submit(
         tx -> {
@@ -179,9 +184,9 @@ public record ScopesApi(Host host, Function<Host, Swarm> facade) implements Scop
   }
 
   /**
-   * Changes a policy in one request, so that no other change is lost.
+   * Changes a scope policy atomically, so that concurrent changes are not lost.
    *
-   * @param name of the scope; null for the swarm's policy
+   * @param name the name of the scope, or null to change the swarm-wide policy
    */
   public void changePolicy(
       @Nullable String name, Function<@Nullable ScopePolicy, ScopePolicy> change) {

@@ -27,15 +27,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Balances a manager's own connections over the ready tasks of a service. Thread-safe. */
+/**
+ * Opens TCP connections from a manager to a service, and balances them over the service's ready
+ * tasks. This class is thread-safe.
+ */
 final class ServiceConnections {
   private static final int HIGHEST_PORT = 65_535;
   private static final int MAX_ATTEMPTS = 5;
 
-  /** A prime, so that its multiples reach each position of a round once. */
+  /**
+   * The step between consecutive positions in the weighted round-robin. The step is prime, so that
+   * each position is visited once per round.
+   */
   private static final int STRIDE = 10_037;
 
-  /** How long a task may take to accept while another one is left to try. */
+  /** The connect timeout for a task if other tasks remain to be tried. */
   private static final Duration ATTEMPT = Duration.ofSeconds(3);
 
   private static final Duration LAST_ATTEMPT = Duration.ofSeconds(15);
@@ -49,7 +55,11 @@ final class ServiceConnections {
     this.time = time;
   }
 
-  /** To one task of a service, or to any if that is null. */
+  /**
+   * Opens a connection to a port of the service.
+   *
+   * @param only the task to connect to, or null to choose among the ready tasks
+   */
   Socket connect(View view, Service service, @Nullable Task only, int port) throws IOException {
     Check.of("connection to service " + service.name())
         .that(port >= 1 && port <= HIGHEST_PORT, "port", port, "1 to " + HIGHEST_PORT)
@@ -89,7 +99,10 @@ final class ServiceConnections {
                 : String.join("; ", refusals)));
   }
 
-  /** The task whose turn it is, and those to try after it. */
+  /**
+   * Returns the ready tasks to try for a new connection, starting with the next task in the
+   * weighted round-robin.
+   */
   private List<Task> candidates(View view, Service service) {
     List<Task> ready =
         new ArrayList<>(
@@ -109,7 +122,10 @@ final class ServiceConnections {
     return ready.subList(0, Math.min(ready.size(), MAX_ATTEMPTS));
   }
 
-  /** Whose turn it is; each has as many turns in a round as its weight says, spread over it. */
+  /**
+   * Returns the index of the task to use for the given turn of the weighted round-robin. Each task
+   * gets as many turns per round as its weight, spread across the round.
+   */
   private static int indexOf(long turn, List<Integer> weights) {
     long round = weights.stream().mapToLong(Integer::longValue).sum();
     long position = (turn % round) * (round == weights.size() ? 1 : STRIDE) % round;

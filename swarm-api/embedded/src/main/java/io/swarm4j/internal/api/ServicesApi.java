@@ -54,8 +54,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@link Services} as transactions on the leader.
  *
- * @param verbatim whether updates are stored as Docker stores them: a tag replaces a digest, and
- *     one without a change gives the service another version; see {@link Service#repeated}
+ * <p>Each write method first resolves image tags, outside the control loop, and then submits a
+ * request that validates and stores the spec. The request may run more than once, for example after
+ * an admission review. Read methods work on an immutable view of the state on the caller's thread.
+ * The record has no mutable state and is thread-safe.
+ *
+ * @param verbatim whether updates are stored as Docker stores them, so that a tag replaces a pinned
+ *     digest and an unchanged spec still gives the service a new version; see {@link
+ *     Service#repeated}
  */
 public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) implements Services {
   private static final Comparator<Task> BY_SLOT_NEWEST_FIRST =
@@ -109,7 +115,10 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
     return wanted.equals(present.spec()) ? present : ServiceWrites.update(tx, present, wanted);
   }
 
-  /** See {@link io.swarm4j.SwarmTransaction#autoscale}. */
+  /**
+   * Sets the replicas of a service on behalf of an autoscaler, and remembers the number that the
+   * user declared. See {@link io.swarm4j.SwarmTransaction#autoscale}.
+   */
   public void autoscale(Transaction tx, Service present, int replicas) {
     ServiceSpec wanted = scaled(present.spec(), replicas);
     if (wanted.equals(present.spec())) {
@@ -287,7 +296,11 @@ public record ServicesApi(Host host, ImageResolver registry, boolean verbatim) i
         });
   }
 
-  /** Returns to the previous spec; {@code name} is how the caller named the service. */
+  /**
+   * Rolls a service back to its previous spec.
+   *
+   * @param name the name or id by which the caller referred to the service, for the error message
+   */
   private Service rollback(Transaction tx, String name, Service present) {
     if (present.previousSpec() == null) {
       throw new ConflictException("service " + name + " does not have a previous spec");

@@ -41,7 +41,16 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The atomic deployment of a stack in one transaction: all of it, or a list of faults. */
+/**
+ * Deploys a stack in a single transaction, so that either all of its objects are stored or none is.
+ *
+ * <p>The deployment writes networks, secrets and configs before the services that refer to them. It
+ * continues after a validation fault in order to report all faults together. The price of atomicity
+ * is that the whole stack must fit into one transaction.
+ *
+ * <p>An instance collects the results, warnings and faults of one execution, and is confined to the
+ * thread that runs the request.
+ */
 final class StackDeployment {
   private final Transaction tx;
   private final Ids ids;
@@ -57,7 +66,7 @@ final class StackDeployment {
   private final List<Fault> faults = new ArrayList<>();
   private final Set<String> told = new HashSet<>();
 
-  /** New versions of secrets and configs that were there before. */
+  /** The new versions that this deployment has added to existing secrets and configs. */
   private final List<PayloadVersion> news = new ArrayList<>();
 
   StackDeployment(
@@ -110,7 +119,10 @@ final class StackDeployment {
     }
   }
 
-  /** An external object that is missing is one fault, however many services want it. */
+  /**
+   * Returns whether a fault refers to a missing external object that has already been reported.
+   * Such an object is reported once, no matter how many services use it.
+   */
   private boolean isToldOfExternal(Fault fault) {
     return fault.code() == Fault.Code.UNKNOWN_REFERENCE && told.contains(fault.value());
   }
@@ -218,7 +230,8 @@ final class StackDeployment {
       created.add("service " + wanted.name());
       return;
     }
-    asked = asked.withLeftOut(present.spec().leftOut()); // a file says nothing of that
+    // A compose file does not record which fields an API client omitted, so keep the stored value.
+    asked = asked.withLeftOut(present.spec().leftOut());
     AppliedSpec applied = AppliedSpec.of(present, asked, pins, admission, false);
     ServiceSpec spec = applied.spec();
     if (applied.isAbandoned()) {
@@ -242,7 +255,10 @@ final class StackDeployment {
     }
   }
 
-  /** Tasks that run on do not see what has changed in a file of the stack, unless told to. */
+  /**
+   * Adds a warning for each secret or config that has a new version which the service's running
+   * tasks will not receive, because the reference has no change policy.
+   */
   private void tellOfFormerVersions(ServiceSpec spec) {
     for (PayloadReference reference : spec.task().container().payloads()) {
       if (reference.onChange() == ChangePolicy.NONE && news.stream().anyMatch(reference::follows)) {
@@ -256,7 +272,10 @@ final class StackDeployment {
     }
   }
 
-  /** Fixed addresses that are not of their network have no effect, as for the docker CLI. */
+  /**
+   * Returns the spec without the fixed addresses that lie outside their network's subnets, and adds
+   * a warning for each. Such addresses have no effect with the docker CLI either.
+   */
   private ServiceSpec withUsableAddresses(ServiceSpec spec) {
     List<NetworkAttachmentSpec> wishes = spec.task().networks();
     if (wishes.stream().allMatch(wish -> wish.address() == null)) {

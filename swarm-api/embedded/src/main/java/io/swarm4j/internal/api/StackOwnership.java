@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Which stack an object belongs to: the one in its label {@link Stack#NAMESPACE_LABEL}, if any. */
+/**
+ * Determines and checks which stack an object belongs to, based on the object's {@link
+ * Stack#NAMESPACE_LABEL} label.
+ */
 public final class StackOwnership {
   private StackOwnership() {}
 
-  /** The stack of an object; null if it has none. */
+  /** Returns the name of the stack that an object belongs to, or null if it belongs to no stack. */
   static @Nullable String of(@Nullable StoreObject object) {
     Map<String, String> labels = Map.of();
     if (object instanceof Service service) {
@@ -36,7 +39,10 @@ public final class StackOwnership {
     return labels.get(Stack.NAMESPACE_LABEL);
   }
 
-  /** The labels with that of a stack; the same for null. */
+  /**
+   * Returns the labels with the namespace label of {@code stack} added. Returns the labels
+   * unchanged if {@code stack} is null.
+   */
   static Map<String, String> labels(Map<String, String> labels, @Nullable String stack) {
     if (stack == null || stack.equals(labels.get(Stack.NAMESPACE_LABEL))) {
       return labels;
@@ -47,7 +53,8 @@ public final class StackOwnership {
   }
 
   /**
-   * The same stack with its label on everything, which one that was not read from a file may lack.
+   * Returns a copy of the stack in which every object has the stack's namespace label. A stack that
+   * was built in code rather than read from a file may lack these labels.
    */
   static Stack labelled(Stack stack) {
     String name = stack.name();
@@ -66,9 +73,9 @@ public final class StackOwnership {
   }
 
   /**
-   * Refuses a stack that defines names which other owners have taken.
+   * Checks that no name which the stack defines is used by an object outside the stack.
    *
-   * @throws ConflictException with all such names
+   * @throws ConflictException if names are taken; the message lists all of them
    */
   static void requireNames(State state, Stack stack) {
     List<String> taken = new ArrayList<>();
@@ -96,7 +103,11 @@ public final class StackOwnership {
     }
   }
 
-  /** Releases before 0.3.0 let the versions of a name differ in their owners: the first counts. */
+  /**
+   * Returns the stack that owns the secret or config with the given name, or null if there is none.
+   * Releases before 0.3.0 allowed versions of one name to have different owners, so the oldest
+   * version that has an owner decides.
+   */
   private static <T extends StoreObject & VersionedPayload> @Nullable String ofName(
       List<T> all, String name) {
     return all.stream()
@@ -109,10 +120,10 @@ public final class StackOwnership {
   }
 
   /**
-   * Refuses labels that would give a secret or config to another stack, which is how the docker CLI
-   * deploys one whose name is taken.
+   * Checks that new labels do not move a secret or config to another stack. The docker CLI attempts
+   * such an update when it deploys a secret or config whose name is taken.
    *
-   * @throws ConflictException if they would
+   * @throws ConflictException if the labels name a different stack
    */
   public static <T extends StoreObject & VersionedPayload> void requireSameOwner(
       T present, Map<String, String> labels) {

@@ -23,19 +23,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The removal of a stack: its services at once; its networks, secrets and configs when their tasks
- * have ended, unless other services use them or the stack was deployed again.
+ * The removal of a stack in two steps. The services are removed immediately. The networks, secrets
+ * and configs are deleted after the services' tasks have stopped, unless other services use them or
+ * the stack has been deployed again.
  *
- * @param services those whose tasks must end first, some of which an earlier removal may have left
- * @param rest what there was besides when the removal began
+ * @param services the services whose tasks must stop first, including services left over from an
+ *     earlier removal
+ * @param rest the ids of the stack's networks, secrets and configs when the removal began
  */
 public record StackRemoval(String stack, List<Service> services, List<Id> rest) {
   private static final Logger LOG = LoggerFactory.getLogger(StackRemoval.class);
 
   /**
-   * Removes the services.
+   * Marks all services of the stack as removed, and returns the removal for the second step.
    *
-   * @throws NotFoundException if nothing belongs to the stack
+   * @throws NotFoundException if no object belongs to the stack
    */
   static StackRemoval begin(Transaction tx, String stack) {
     List<Service> services =
@@ -59,7 +61,10 @@ public record StackRemoval(String stack, List<Service> services, List<Id> rest) 
     return stack.equals(StackOwnership.of(object));
   }
 
-  /** Removes the rest. */
+  /**
+   * Deletes the stack's networks, secrets and configs that no other service uses, and returns the
+   * stack's name. Deletes nothing if the stack has been deployed again.
+   */
   String finish(Transaction tx) {
     List<Service> present = tx.services().stream().filter(service -> !service.isRemoved()).toList();
     if (present.stream().noneMatch(service -> owns(stack, service))) {
@@ -76,7 +81,10 @@ public record StackRemoval(String stack, List<Service> services, List<Id> rest) 
     return stack;
   }
 
-  /** For each network, secret and config that these services need, one of them. */
+  /**
+   * Maps the id of each network, secret and config that the given services use to one of the
+   * services that use it.
+   */
   public static Map<Id, Service> users(State state, List<Service> services) {
     Map<Id, Service> users = new HashMap<>();
     for (Service service : services) {

@@ -45,7 +45,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Stacks}; each deployment is one transaction on the leader. */
+/**
+ * Implements {@link Stacks}.
+ *
+ * <p>Each deployment is a single transaction on the leader (see {@link StackDeployment}). A removal
+ * takes two transactions, because it waits for the stack's tasks to stop (see {@link
+ * StackRemoval}). Compose files are read on the caller's thread. The record has no mutable state
+ * and is thread-safe.
+ */
 public record StacksApi(Host host) implements Stacks {
   private static final Duration REMOVAL_LIMIT = Duration.ofMinutes(1);
 
@@ -67,7 +74,10 @@ public record StacksApi(Host host) implements Stacks {
     return deploy(stack);
   }
 
-  /** Adds what is wrong with the rest of a file, of which some is wrong in itself. */
+  /**
+   * Validates the readable part of an invalid compose file against the swarm's state, and returns
+   * {@code refused} with any additional faults. The user thus sees all faults at once.
+   */
   private ComposeException withFaults(Stack rest, ComposeException refused) {
     List<ServiceSpec> together = new ArrayList<>(rest.services());
     refused.refusedServices().stream()
@@ -78,14 +88,14 @@ public record StacksApi(Host host) implements Stacks {
           host.submit(
               tx -> {
                 deployment(tx, rest, together, ImagePins.NONE).run(Leftovers.KEEP);
-                throw refused; // nothing is to be stored
+                throw refused; // Throwing discards the trial deployment.
               }));
     } catch (ComposeException more) {
       return more.composeFaults().equals(refused.composeFaults()) ? refused : refused.with(more);
     } catch (InvalidSpecException more) {
       return refused.with(more.faults());
     } catch (SwarmException notNow) {
-      return refused; // what is known already is worth more than that
+      return refused; // The faults of the file are more useful to the caller than this failure.
     }
     return refused;
   }
@@ -174,7 +184,10 @@ public record StacksApi(Host host) implements Stacks {
     return host.submit(context, removal::finish);
   }
 
-  /** Whether tasks are still to end; those of a lost node end when it comes back. */
+  /**
+   * Returns whether the service still has tasks that the removal must wait for. Tasks on a node
+   * that is down are ignored, because they are stopped when the node returns.
+   */
   private static boolean awaitsTasks(View view, Service service) {
     return view.tasksOf(service.id()).stream()
         .map(task -> task.nodeId() == null ? null : view.node(task.nodeId()))

@@ -26,7 +26,10 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The logs, consoles and signals of the swarm's tasks, and the threads that serve them. */
+/**
+ * Provides access to the logs, consoles and connections of the swarm's tasks, and owns the threads
+ * that serve these streams and run user callbacks.
+ */
 public final class TaskAccess implements AutoCloseable {
   private final Waiting waiting;
   private final Loop loop;
@@ -55,7 +58,7 @@ public final class TaskAccess implements AutoCloseable {
     this.loop = time.newLoop("swarm-" + name + "-streams");
     this.work =
         time instanceof VirtualTime
-            ? null // nothing may block there, and nothing does
+            ? null // Nothing blocks under virtual time.
             : new BlockingWork(time, "swarm-" + name + "-io", loop);
     this.threads = work == null ? loop : work;
     this.results = new CallbackExecutor(time, "swarm-" + name + "-results", loop);
@@ -65,7 +68,10 @@ public final class TaskAccess implements AutoCloseable {
     this.connections = new ServiceConnections(streams, time);
   }
 
-  /** The ways into the tasks that {@code state} shows, on the threads of {@code whole}. */
+  /**
+   * Creates an access that is limited to the tasks visible in {@code state} and shares the threads
+   * of {@code whole}.
+   */
   public TaskAccess(TaskAccess whole, StateAccess state) {
     this.waiting = whole.waiting;
     this.streams = whole.streams;
@@ -84,7 +90,10 @@ public final class TaskAccess implements AutoCloseable {
     return results;
   }
 
-  /** Threads for code of users; what comes after the close is dropped. */
+  /**
+   * Returns the executor for user callbacks, which may block. Callbacks that are submitted after
+   * the swarm has been closed are dropped.
+   */
   public Executor callbacks() {
     return callbacks;
   }
@@ -97,7 +106,7 @@ public final class TaskAccess implements AutoCloseable {
     return connections;
   }
 
-  /** Runs what must not block after a delay. */
+  /** Schedules a non-blocking action to run on the stream loop after a delay. */
   Timer after(Duration delay, Runnable step) {
     return loop.schedule(delay, step);
   }
@@ -117,7 +126,7 @@ public final class TaskAccess implements AutoCloseable {
 
   @Override
   public void close() {
-    readings.forEach(QueuedLogs::close); // their readers must not wait for ever
+    readings.forEach(QueuedLogs::close); // This wakes up blocked readers.
     results.close();
     callbacks.close();
     if (work != null) {

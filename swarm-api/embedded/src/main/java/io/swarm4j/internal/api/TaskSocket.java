@@ -33,14 +33,23 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The manager's end of a TCP connection to a task, as the implementation of a {@link Socket}. It
- * has no thread: reads and writes wait for the stream's messages. Thread-safe.
+ * The manager's end of a TCP connection to a task. It backs a {@link Socket} with a stream to the
+ * task's node, so the manager needs no network route to the task.
+ *
+ * <p>The class owns a buffer of received bytes and the flow-control credit in both directions,
+ * guarded by a lock. It has no thread of its own. Reads and writes block the calling thread until
+ * the stream delivers data or credit. Of the socket options, only the read timeout has an effect.
+ *
+ * <p>This class is thread-safe.
  */
 final class TaskSocket extends SocketImpl {
   private static final int CREDIT = 256 * 1024;
   private static final int CHUNK = 32 * 1024;
 
-  /** Virtual time would pass for ever. */
+  /**
+   * The limit for a wait without a timeout under virtual time, where the clock would otherwise
+   * advance forever.
+   */
   private static final Duration MAX_VIRTUAL_WAIT = Duration.ofMinutes(1);
 
   private final Time time;
@@ -64,10 +73,10 @@ final class TaskSocket extends SocketImpl {
   }
 
   /**
-   * Connects.
+   * Opens a connection to a port of a task.
    *
-   * @param service the host name of the socket's remote address
-   * @throws ConnectException if the task does not accept within {@code limit}
+   * @param service the name to report as the host name of the socket's remote address
+   * @throws ConnectException if the task does not accept the connection within {@code limit}
    */
   static Socket open(
       NodeStreams streams,
@@ -124,7 +133,11 @@ final class TaskSocket extends SocketImpl {
         });
   }
 
-  /** Nothing is sent under the lock: a stream calls {@link #handle} under its own. */
+  /**
+   * Updates the socket's state under the lock and wakes all waiting threads. The step must not send
+   * on the stream, because the stream holds its own lock while it calls {@link #handle}, which
+   * could cause a deadlock.
+   */
   private void change(Runnable step) {
     lock.lock();
     try {
@@ -135,7 +148,10 @@ final class TaskSocket extends SocketImpl {
     }
   }
 
-  /** Waits, under the lock; a limit of zero is none. Returns whether the condition holds. */
+  /**
+   * Waits until the condition holds or the limit expires, and returns whether the condition holds.
+   * A limit of zero means no timeout. The caller must hold the lock.
+   */
   private boolean await(BooleanSupplier condition, Duration limit) throws IOException {
     if (time instanceof VirtualTime virtual) {
       virtual.runUntil(condition, limit.isZero() ? MAX_VIRTUAL_WAIT : limit);
@@ -195,7 +211,10 @@ final class TaskSocket extends SocketImpl {
     return count;
   }
 
-  /** Waits until some of so many bytes may be sent, and returns how many. */
+  /**
+   * Waits until send credit is available, takes up to {@code wanted} bytes of credit, and returns
+   * the number of bytes taken.
+   */
   private int takeRoom(int wanted) throws IOException {
     lock.lock();
     try {
@@ -281,11 +300,11 @@ final class TaskSocket extends SocketImpl {
   @Override
   protected void close() {
     change(() -> closed = true);
-    shutdownOutput(); // so that what was written is still delivered
+    shutdownOutput(); // Half-close first, so that written data is still delivered.
     stream.send(new ToTask.Cancel());
   }
 
-  /** Only the timeout has an effect. */
+  /** Stores a socket option. Only {@code SO_TIMEOUT} has an effect. */
   @Override
   public void setOption(int option, Object value) {
     options.put(option, value);
@@ -299,7 +318,7 @@ final class TaskSocket extends SocketImpl {
   @Override
   protected void create(boolean isStream) {}
 
-  /** The stream is open already; this gives the socket its remote address. */
+  /** Only records the socket's remote address, because the stream to the task is already open. */
   @Override
   protected void connect(SocketAddress remote, int timeout) {
     InetSocketAddress named = (InetSocketAddress) remote;

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Tasks}: reads the committed state, and opens streams to running tasks. */
+/** Implements {@link Tasks} by reading the committed state and opening streams to running tasks. */
 public record TasksApi(Host host) implements Tasks {
 
   @Override
@@ -76,7 +76,10 @@ public record TasksApi(Host host) implements Tasks {
     return host.taskAccess().logs(source(task), query, receiver);
   }
 
-  /** A task that is known here needs no manager that leads. */
+  /**
+   * Returns the log source for a task. A full task id is looked up in the local state first, so
+   * that logs can be read while the swarm has no leader.
+   */
   private LogSource source(String task) {
     Task known = Lookup.taskWithId(host.known(), task);
     return new LogSource.OfTask(known == null ? get(task).id() : known.id());

@@ -13,15 +13,20 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * One call of a user's update function. Its result may be discarded, so the function has no effect
- * on the swarm meanwhile: its requests are sent when the update is stored, and it may not wait.
+ * One invocation of a user's update function or transaction function.
+ *
+ * <p>The function's result may be discarded and the function called again, so the function must not
+ * affect the swarm while it runs. Any requests that it makes are deferred until the update has been
+ * stored, and blocking calls are rejected.
  */
 public final class UpdateCall {
   private static final ThreadLocal<UpdateCall> CURRENT = new ThreadLocal<>();
 
   private final List<CompletableFuture<Boolean>> deferred = new CopyOnWriteArrayList<>();
 
-  /** Calls the function on this thread. */
+  /**
+   * Calls an update function on the current thread, deferring any requests that the function makes.
+   */
   <S> S apply(UnaryOperator<S> function, S present) {
     CURRENT.set(this);
     try {
@@ -31,7 +36,10 @@ public final class UpdateCall {
     }
   }
 
-  /** Calls the function of a transaction on this thread. */
+  /**
+   * Calls a transaction function on the current thread, deferring any requests that the function
+   * makes.
+   */
   public void run(Runnable function) {
     apply(
         same -> {
@@ -41,17 +49,22 @@ public final class UpdateCall {
         this);
   }
 
-  /** Sends the requests that the function has made if the update was stored, or else fails them. */
+  /** Sends the function's deferred requests if the update was stored, and fails them otherwise. */
   public void end(boolean stored) {
     deferred.forEach(gate -> gate.complete(stored));
   }
 
-  /** Whether the caller is an update function. */
+  /**
+   * Returns whether the current thread is running a user's update function or transaction function.
+   */
   public static boolean isRunning() {
     return CURRENT.get() != null;
   }
 
-  /** Sends a request at once; that of an update function when the update is stored. */
+  /**
+   * Sends a request immediately or, if called from a user's update function, after the update has
+   * been stored.
+   */
   public static <T> CompletionStage<T> send(Supplier<CompletionStage<T>> request) {
     ControllerCall.refuseWrite();
     UpdateCall call = CURRENT.get();
@@ -71,7 +84,10 @@ public final class UpdateCall {
         });
   }
 
-  /** The same stage, for which an update function cannot wait. */
+  /**
+   * If called from a user's update function, wraps the stage so that blocking on it throws.
+   * Otherwise returns the stage unchanged.
+   */
   public static <T> CompletionStage<T> guard(CompletionStage<T> stage) {
     if (!isRunning()) {
       return stage;
@@ -82,9 +98,10 @@ public final class UpdateCall {
   }
 
   /**
-   * Refuses to block an update function, and drops the requests that it has made.
+   * Rejects a blocking call that is made from a user's update function, and discards the requests
+   * that the function has made so far.
    *
-   * @throws ConflictException if the caller is one
+   * @throws ConflictException if the current thread is running an update function
    */
   public static void refuseBlocking() {
     UpdateCall call = CURRENT.get();

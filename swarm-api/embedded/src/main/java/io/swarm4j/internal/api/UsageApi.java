@@ -20,17 +20,26 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the leader for usage, on behalf of the scope of a host. */
+/**
+ * Queries the leader for the resource usage of scopes, services and tasks, within the scope of the
+ * given host.
+ */
 public record UsageApi(Host host) {
   private static final int LEVEL = 3;
 
-  /** For a leader that has become silent; one that works answers after the nodes' limit. */
+  /**
+   * The timeout for a leader that has stopped responding. A working leader responds sooner, once
+   * its own timeout for the nodes has expired.
+   */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
-  /** The leader answers by itself, so the stream leads to no node. */
+  /**
+   * A dummy target for the request stream. The leader answers a usage query itself instead of
+   * routing it to a node.
+   */
   private static final NodeId NO_NODE = new NodeId(0, 0);
 
-  /** Of a scope; null for all. */
+  /** Returns the resource usage of a scope, or of all scopes if {@code scope} is null. */
   public CompletionStage<UsageReport> ofScope(@Nullable String scope) {
     return ask(view -> new UsageRequest.Sum(scope, null, null, false));
   }
@@ -46,7 +55,10 @@ public record UsageApi(Host host) {
         view -> new UsageRequest.Sum(host.scope(), null, Lookup.task(view, task).id(), false));
   }
 
-  /** Has all tasks sampled and their figures stored; completes on the leader's loop. */
+  /**
+   * Samples the usage of all tasks and stores the totals. The stage completes on the leader's event
+   * loop.
+   */
   public CompletionStage<UsageReport> checkpoint() {
     return send(new UsageRequest.Sum(null, null, null, true));
   }
@@ -64,7 +76,10 @@ public record UsageApi(Host host) {
                 }));
   }
 
-  /** An earlier release would break off all streams of this manager. */
+  /**
+   * Throws an {@link UnavailableException} if the leader runs a release before 0.3.0. Such a leader
+   * would react to the unknown request by aborting all streams of this manager.
+   */
   static void requireLeaderKnows(View view, String what) {
     View whole = Confinement.whole(view);
     if (whole.cluster().featureLevel() >= LEVEL) {

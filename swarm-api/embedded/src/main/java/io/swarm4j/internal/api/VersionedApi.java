@@ -27,10 +27,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The common implementation of secrets and configs: versions, users and rotation.
+ * The implementation that secrets and configs share, which covers versioning, finding the services
+ * that use them, and rotation.
  *
- * @param <T> the stored object
- * @param <S> its spec
+ * @param <T> the type of the stored object
+ * @param <S> the type of its spec
  */
 abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
   private final Host host;
@@ -49,18 +50,26 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
 
   abstract List<T> all(State state);
 
-  /** A new version. */
+  /** Creates the object for the given version of a secret or config, without storing it. */
   abstract T make(S spec, int version, Ids ids);
 
-  /** The spec with the label of a stack: a new version stays with the owner of its name. */
+  /**
+   * Returns the spec with the namespace label of {@code stack}, so that a new version belongs to
+   * the same stack as the earlier versions.
+   */
   abstract S inStack(S spec, @Nullable String stack);
 
   abstract T relabelled(T object, Map<String, String> labels);
 
-  /** What is shown of it. */
+  /**
+   * Returns the object in the form that is shown to users, in which the data of a secret is masked.
+   */
   abstract T shown(T object);
 
-  /** The container with the references for which {@code pinned} holds pinned to {@code news}. */
+  /**
+   * Returns the container spec in which every reference that matches {@code pinned} is pinned to
+   * the new version {@code news}.
+   */
   abstract ContainerSpec repinned(
       ContainerSpec container, PayloadVersion news, Predicate<PayloadReference> pinned);
 
@@ -80,7 +89,10 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
         .thenApply(this::shown);
   }
 
-  /** Creates it, or adds a version unless the latest one has this spec. */
+  /**
+   * Creates the secret or config if it does not exist, and otherwise adds a version unless the
+   * latest version already has this spec.
+   */
   public void apply(Transaction tx, S spec, Ids ids) {
     T last = latest(tx, nameOf(spec));
     S wanted = last == null ? spec : inStack(spec, StackOwnership.of(last));
@@ -89,8 +101,11 @@ abstract class VersionedApi<T extends StoreObject & VersionedPayload, S> {
     }
   }
 
-  /** Stores the version that follows {@code last}, with the same owner. */
-  @SuppressWarnings("unchecked") // withMeta returns the type that it is called on
+  /**
+   * Stores the version that follows {@code last}, or the first version if {@code last} is null. A
+   * new version keeps the owner of the previous version.
+   */
+  @SuppressWarnings("unchecked") // withMeta returns the receiver's type.
   private T put(Transaction tx, S spec, @Nullable T last, Ids ids) {
     T made = make(spec, last == null ? 1 : last.which().version() + 1, ids);
     SpecValidator.payload(made);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Volumes through the leader. */
+/** Implements {@link SwarmVolumes} as transactions on the leader. */
 public record VolumesApi(Host engine) implements SwarmVolumes {
 
   @Override
@@ -58,7 +58,8 @@ public record VolumesApi(Host engine) implements SwarmVolumes {
   private CompletionStage<@Nullable Void> remove(String volume, boolean withData) {
     return engine.submit(
         tx -> {
-          // A swarm that stores none yet still knows them, and says why it cannot release them.
+          // If the swarm does not store volumes yet, look the volume up among the derived volumes,
+          // so that the error explains why it cannot be released.
           List<Volume> all =
               VolumeCatalog.isStored(tx) ? tx.volumes() : VolumeCatalog.all(engine.known());
           Volume found = Lookup.volume(all, volume);

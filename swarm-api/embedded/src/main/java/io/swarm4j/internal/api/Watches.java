@@ -25,7 +25,15 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The watches and waits of a facade's users; closing it fails the waits. Thread-safe. */
+/**
+ * Implements the watches and waits of the public API.
+ *
+ * <p>Internal watchers and timers run on a non-blocking event loop. User listeners and conditions
+ * run on separate threads, which costs a thread handoff but lets user code block without stalling
+ * the swarm. The class tracks all pending waits, and fails them when it is closed.
+ *
+ * <p>This class is thread-safe.
+ */
 public final class Watches {
   private static final Logger LOG = LoggerFactory.getLogger(Watches.class);
 
@@ -37,7 +45,10 @@ public final class Watches {
   private final Set<CompletableFuture<?>> waits;
   private final AtomicBoolean closed;
 
-  /** Runs its timers on {@code loop}, and code of users on the threads of {@code access}. */
+  /**
+   * Creates an instance that runs its timers on {@code loop} and user code on the threads of {@code
+   * access}.
+   */
   public Watches(StateAccess state, Loop loop, Waiting waiting, TaskAccess access) {
     this.state = state;
     this.loop = loop;
@@ -48,7 +59,10 @@ public final class Watches {
     this.closed = new AtomicBoolean();
   }
 
-  /** The watches of a part of the state, which are closed with {@code whole}. */
+  /**
+   * Creates an instance that watches only the given part of the state, such as one scope. It shares
+   * the threads of {@code whole} and is closed together with it.
+   */
   public Watches(Watches whole, StateAccess state) {
     this.state = state;
     this.loop = whole.loop;
@@ -59,33 +73,48 @@ public final class Watches {
     this.closed = whole.closed;
   }
 
-  /** Where listeners and conditions of users are called: each call may block. */
+  /** Returns the executor for users' listeners and conditions, which may block. */
   public Executor callbacks() {
     return callbacks;
   }
 
-  /** Where the swarm's own watchers and timers run; never code of users. */
+  /**
+   * Returns the event loop for the swarm's internal watchers and timers. User code must never run
+   * on this loop.
+   */
   public Loop loop() {
     return loop;
   }
 
-  /** Watches the committed changes that pass a filter, for a user. */
+  /**
+   * Subscribes a user's listener, which may block, to the changes that are committed after revision
+   * {@code after} and match the filter.
+   */
   public AutoCloseable listen(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
     return state.watch(after, filter, callbacks, listener);
   }
 
-  /** The same on the {@link #loop}, for a listener that does not block. */
+  /**
+   * Subscribes an internal listener to the changes that are committed after revision {@code after}
+   * and match the filter. The listener runs on the {@link #loop} and must not block.
+   */
   AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
     return state.watch(after, filter, loop, listener);
   }
 
-  /** Watches all changes, which pile up for a while. */
+  /**
+   * Subscribes a user's listener to all changes after revision {@code after}. Changes accumulate
+   * for {@code delay} and are then delivered together.
+   */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
     return state.follow(
         after, batch -> loop.schedule(delay, () -> callbacks.execute(batch)), listener);
   }
 
-  /** Watches what happens from now on. */
+  /**
+   * Subscribes a user's listener to all future events. If the listener falls too far behind, the
+   * missed events are skipped and a warning is logged.
+   */
   public AutoCloseable watch(BiConsumer<SwarmEvent, View> listener) {
     return EndlessWatch.begin(
         state,
@@ -103,13 +132,19 @@ public final class Watches {
                 revision));
   }
 
-  /** What the swarm stores for itself, in kinds that older programs do not know. */
+  /**
+   * Returns whether a change concerns the swarm's internal bookkeeping. Such changes are hidden
+   * from listeners, because programs written for older releases do not know these object types.
+   */
   private static boolean isBookkeeping(Change change) {
     return change.latest() instanceof UsageAccount
         || (change.latest() instanceof StoredRecord record && record.isReserved());
   }
 
-  /** A listener that fails at one event still gets the others of the same commit. */
+  /**
+   * Calls a listener and logs any exception, so that the listener still receives the remaining
+   * events of the commit.
+   */
   private static void deliver(SwarmEvent event, View after, BiConsumer<SwarmEvent, View> listener) {
     try {
       listener.accept(event, after);
@@ -118,7 +153,7 @@ public final class Watches {
     }
   }
 
-  /** Has {@code wait} fail if the swarm is closed before it is done. */
+  /** Registers a future to be failed if the swarm is closed before the future completes. */
   public void untilClosed(CompletableFuture<?> wait) {
     waits.add(wait);
     wait.whenComplete((value, failure) -> waits.remove(wait));
@@ -128,7 +163,7 @@ public final class Watches {
   }
 
   /**
-   * Refuses a new wait on a closed swarm.
+   * Checks that the swarm is still open, before a new wait is started.
    *
    * @throws UnavailableException if the swarm is closed
    */
@@ -138,7 +173,7 @@ public final class Watches {
     }
   }
 
-  /** Fails present and future waits. */
+  /** Fails all pending waits, and any wait that is started later. */
   public void close() {
     closed.set(true);
     waits.forEach(Watches::giveUp);
@@ -148,7 +183,10 @@ public final class Watches {
     wait.completeExceptionally(new UnavailableException(Host.CLOSED));
   }
 
-  /** Waits for a condition on the committed state. */
+  /**
+   * Blocks until the committed state satisfies the condition. Returns false if the timeout expires
+   * first.
+   */
   public boolean await(Predicate<View> condition, Duration timeout) {
     UpdateCall.refuseBlocking();
     if (waiting.time() instanceof VirtualTime virtual) {
@@ -157,7 +195,10 @@ public final class Watches {
     return waiting.join(awaitAsync(condition, timeout), timeout.plusSeconds(5));
   }
 
-  /** Completes with whether the condition came to hold in time. */
+  /**
+   * Returns a stage that completes with true once the committed state satisfies the condition, or
+   * with false if the timeout expires first.
+   */
   public CompletionStage<Boolean> awaitAsync(Predicate<View> condition, Duration timeout) {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
     untilClosed(result);

@@ -1,6 +1,9 @@
 /**
- * <strong>Not API.</strong> The implementations of the facade: services, tasks, nodes, networks,
- * secrets, configs, jobs and stacks.
+ * Implements the public API for services, tasks, nodes, networks, secrets, configs, jobs and
+ * stacks. Start reading at {@link ServicesApi}, which shows how an API call becomes a transaction
+ * on the leader.
+ *
+ * <p><strong>Not API.</strong> This package may change without notice.
  */
 @NullMarked
 package io.swarm4j.internal.api;

@@ -32,15 +32,21 @@ import io.swarm4j.time.Time;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The reconcilers of a manager beside its dispatcher, in the order in which they run. */
+/**
+ * Creates the reconcilers of a manager, other than its dispatcher, in the order in which they run.
+ *
+ * <p>Embedded swarms, node processes, dry runs and the simulator all use this list, so they behave
+ * alike. The class is stateless, and the reconcilers run on the manager's control loop.
+ */
 public final class Components {
   private Components() {}
 
   /**
-   * Assembles a manager on threads of its own.
+   * Assembles a manager that runs on the given event loop and packs its history on a separate
+   * thread.
    *
-   * @param thread the name of {@code loop}
-   * @param first run before the reconcilers that every manager has
+   * @param thread the name of the thread of {@code loop}
+   * @param first additional reconcilers that run before the standard reconcilers
    */
   public static ManagerAssembly manager(
       String thread,
@@ -58,7 +64,7 @@ public final class Components {
     return assembly.packingHistoryOn(thread + "-history");
   }
 
-  /** Makes the reconcilers that every manager has. */
+  /** Creates the standard reconcilers that every manager runs, in their order of execution. */
   public static List<Reconciler> of(AllocatorOptions allocation, PlacementOptions placement) {
     RestartSupervisor restarts = new RestartSupervisor();
     Scheduler scheduler = new Scheduler(placement);
@@ -69,7 +75,8 @@ public final class Components {
         new DeclaredServices(),
         new PayloadChanges(),
         new JobScheduler(CronCalendar.INSTANCE),
-        // before those who repair, so that these see whether a failure has paused a roll-out
+        // The updater runs before the reconcilers that replace tasks, so that they see whether a
+        // failure has paused the update.
         new Updater(restarts),
         new ServiceOrchestrator(restarts),
         new DependencyGate(),
