@@ -1,4 +1,6 @@
-/** A swarm in this JVM. */
+/**
+ * Runs a swarm embedded in the application's JVM. The entry point is {@link io.swarm4j.Swarm}.
+ */
 module io.swarm4j {
   requires transitive io.swarm4j.core;
   requires transitive io.swarm4j.network;

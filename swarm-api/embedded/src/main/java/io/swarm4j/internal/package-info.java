@@ -1,6 +1,8 @@
 /**
- * <strong>Not API.</strong> How the facade puts a swarm together; may change at any time without
- * notice.
+ * Contains the context on which the public API is implemented, and utilities that several modules
+ * share. Start reading at {@link Host}.
+ *
+ * <p><strong>Not API.</strong> This package may change without notice.
  */
 @NullMarked
 package io.swarm4j.internal;

@@ -11,12 +11,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a new swarm may begin in a data directory in which no state was found. Files of
- * the application are no obstacle; only those count that have a name and a place of the swarm's.
+ * Checks whether a new swarm may be created in a data directory in which no state was found. The
+ * application's own files are ignored. Only files with the names and locations of a swarm's state
+ * prevent the creation.
  */
 public final class DataDirectories {
 
-  /** The log of a single manager, its keys, and the identity of a node. */
+  /** Matches the file names of a single manager's log, of its keys, and of a node's identity. */
   private static final Pattern STATE =
       Pattern.compile(
           "(segment-.*\\.log|snapshot-.*\\.snap)(\\.damaged)?|data-keys(\\.key)?|clean-stop|node\\.properties");
@@ -31,10 +32,11 @@ public final class DataDirectories {
   private DataDirectories() {}
 
   /**
-   * Refuses a directory with a part of a swarm's state, or with the state of another kind of swarm.
+   * Checks that a directory contains neither partial state of a swarm nor the state of a different
+   * kind of swarm.
    *
-   * @param sought the state that was not found, such as "log of a swarm"
-   * @throws StorageException with the names of the files, and the remedy
+   * @param sought a description of the state that was not found, such as "log of a swarm"
+   * @throws StorageException if such files exist; the message lists the files and the remedy
    */
   public static void requireNoState(Path directory, String sought) {
     List<String> found;
@@ -59,7 +61,10 @@ public final class DataDirectories {
     }
   }
 
-  /** Each manager with a replicated log has a folder, and that a folder for its Raft group. */
+  /**
+   * Returns the files in a data directory that look like the state of a swarm. The search includes
+   * replicated logs, which are stored in {@code <manager>/<Raft group id>}.
+   */
   private static List<Path> stateIn(Path directory) throws IOException {
     List<Path> found = new ArrayList<>(list(directory, STATE));
     found.addAll(list(directory.resolve(ManagerLogs.FORMER_SINGLE), STATE));
@@ -72,7 +77,10 @@ public final class DataDirectories {
     return found;
   }
 
-  /** Nothing for what is no folder, or is closed to this user, as {@code lost+found} is. */
+  /**
+   * Returns the entries of a folder whose names match the pattern. Returns an empty list if the
+   * path is not a directory or is unreadable, as {@code lost+found} usually is.
+   */
   private static List<Path> list(Path folder, Pattern names) throws IOException {
     if (!Files.isDirectory(folder) || !Files.isReadable(folder)) {
       return List.of();

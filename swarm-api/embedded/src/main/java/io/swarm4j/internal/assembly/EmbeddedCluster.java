@@ -77,21 +77,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A swarm in one JVM: starts its managers, data plane and nodes in order, and ends them in reverse.
+ * Runs a whole swarm in one JVM. It starts the managers, the data plane and the nodes in that
+ * order, and stops them when the swarm is closed.
+ *
+ * <p>The cluster owns the managers, the agent and runtime of each node, and two event loops, one
+ * shared by all agents and one for watchers. Because everything is in one process, requests go
+ * directly to the current leader and agents connect without a network. The nodes are therefore
+ * cheap, but they do not survive a crash of the JVM.
+ *
+ * <p>This class is thread-safe. Starting and closing block the calling thread.
  */
 public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
 
-  /** How long tasks may take to end once they are ended by force. */
+  /**
+   * The additional time that closing waits for tasks to exit after their grace period has expired
+   * and they are killed.
+   */
   private static final Duration LAST_STEPS = Duration.ofSeconds(2);
 
-  /** How long a swarm that closes may take to store what its tasks have used. */
+  /** The maximum time that closing waits for the final resource usage of tasks to be stored. */
   private static final Duration LAST_SAMPLE = Duration.ofSeconds(3);
 
-  /** How long a request waits for a leader, and how often it looks for one. */
+  /** The maximum time that a request waits for a leader to be elected. */
   private static final Duration LEADERLESS = Duration.ofSeconds(10);
 
-  /** How long the sockets of a halted node are kept open at most. */
+  /** The maximum time for which the sockets of a halted node stay open without responding. */
   private static final Duration MAX_SILENCE = Duration.ofHours(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
@@ -103,7 +114,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   private final Map<NodeId, LocalNode> localNodes = new ConcurrentHashMap<>();
   private final Map<NodeId, HaltedNode> haltedNodes = new ConcurrentHashMap<>();
 
-  /** Nodes that are halted or have lost their agent, by host name. */
+  /** The nodes that are halted or whose agent was killed, keyed by host name. */
   private final Map<String, LocalNode> stopped = new ConcurrentHashMap<>();
 
   private final Loop agentLoop;
@@ -136,7 +147,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     resources.own(host.taskAccess());
   }
 
-  /** Starts a swarm; what was started is closed again if that fails. */
+  /** Starts a swarm. If the start fails, all parts that were already started are closed. */
   public static EmbeddedCluster start(SwarmOptions options) {
     ArtifactVersions.check();
     EmbeddedCluster swarm = new EmbeddedCluster(options);
@@ -153,7 +164,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  /** What the facade is given. */
+  /** Returns the host on which the public API of this swarm is built. */
   public Host host() {
     return host;
   }
@@ -193,7 +204,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.network() && options.block() != null) {
       addresses = AddressPlan.of(options.block());
     } else if (home != null) {
-      host.join(submit(NetworkLookup::ingress)); // by then it has been looked for
+      // Once a request has run, LoopbackHome has chosen the swarm's addresses.
+      host.join(submit(NetworkLookup::ingress));
       addresses = home.plan();
     } else if (onLoopback) {
       addresses = AddressPlan.sharingOne(host.join(submit(NetworkLookup::ingress)));
@@ -213,7 +225,9 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     BackendRelays relays =
         faults != null && addresses.isLeased() ? faults.relay(addresses.ports()) : null;
     resources.own(network).start(addresses, members::followedView, members.followedFeed(), relays);
-    // Workers are placed once all recorded nodes have reported; else the first would get them all.
+    // If workers are declared in code, start the agents only after all nodes are registered. The
+    // leader then waits for all nodes to report before it places the workers. Otherwise the first
+    // node would get them all.
     boolean declares = options.addedRuntimes().stream().anyMatch(Workers.class::isInstance);
     List<Agent> held = new ArrayList<>();
     for (NodeOptions node : options.nodes()) {
@@ -223,7 +237,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     awaitNodes();
   }
 
-  /** A former leader that is cut off cannot send its agents on to the new one. */
+  /**
+   * Notifies the agents that can reach a newly elected leader. This is needed under fault
+   * injection, where a partitioned former leader cannot redirect its agents.
+   */
   private void announceLeader(String leader, long term) {
     for (LocalNode node : localNodes.values()) {
       if (faults != null && faults.reaches(node.options.name(), leader)) {
@@ -232,7 +249,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  /** A manager's status as the log sees it; null if it is no member. */
+  /**
+   * Returns a manager's status according to the replicated log, or null if the node is not a member
+   * of the log.
+   */
   private static Node.@Nullable ManagerStatus observe(ReplicatedLog log, Node node) {
     return log.members().stream()
         .filter(member -> member.id().equals(node.hostname()))
@@ -247,8 +267,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
   }
 
   /**
-   * Nodes of a previous incarnation of the swarm may have another role now; managers that are not
-   * started any more are none.
+   * Updates the roles of the nodes stored by an earlier run of the swarm to match the current
+   * options. A stored node that is no longer configured becomes a worker.
    */
   private void assignRoles(Transaction tx) {
     Map<String, NodeRole> roles = new TreeMap<>();
@@ -282,7 +302,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
             });
   }
 
-  /** Makes the runtime and the agent of a node; the agent has not started yet. */
+  /** Creates the runtime and the agent of a node, and returns the agent without starting it. */
   private Agent assemble(NodeId id, NodeOptions node, String address, @Nullable NodeNetwork plane) {
     Runtime own = newRuntime(node);
     Runtime runtime = faults == null ? own : faults.observe(node.name(), own);
@@ -294,7 +314,7 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return local.agent;
   }
 
-  /** Gives a node a new agent, which has not started yet. */
+  /** Creates and registers a new agent for a node, without starting the agent. */
   private LocalNode withAgent(NodeId id, NodeOptions node, String address, Runtime runtime) {
     NameResolver names = faults == null ? network.names() : faults.names(network.names());
     Agent agent =
@@ -312,7 +332,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return local;
   }
 
-  /** All nodes share one balancer, so each reports the open connections of its own tasks only. */
+  /**
+   * Returns the connection counts that a node should report. All nodes share one load balancer, so
+   * a node reports open connections only for its own tasks.
+   */
   private List<Sample> takeConnections(NodeId node, boolean all) {
     List<Sample> taken = new ArrayList<>();
     for (Sample sample : network.takeConnections(all)) {
@@ -391,7 +414,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     }
   }
 
-  /** Why a node is not ready, for an error; empty if it is. */
+  /**
+   * Returns the reason why a node is not ready, for an error message, or an empty string if the
+   * node is ready.
+   */
   private String whatDelays(NodeId id) {
     Node node = view().node(id);
     if (node == null) {
@@ -406,7 +432,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return submit(host.context(), request);
   }
 
-  /** Hands a request to the leader; between two leaders it waits for the next one. */
+  /**
+   * Submits a request to the leader. During a leader election, the request waits a limited time for
+   * the new leader.
+   */
   @Override
   public <T> CompletionStage<T> submit(RequestContext context, Function<Transaction, T> request) {
     if (closed) {
@@ -439,7 +468,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     return members.leader();
   }
 
-  /** Some node may do, and then it is a matter of placement. */
+  /**
+   * Returns the faults of the container's probes only if no node can execute them. If at least one
+   * node can, choosing that node is left to placement.
+   */
   @Override
   public List<Fault> unanswerable(State state, ContainerSpec spec) {
     List<List<Fault>> byNode =
@@ -522,7 +554,10 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     Uninterruptibly.run(options.time(), "swarm-" + options.name() + "-", () -> end(limit));
   }
 
-  /** What the managers know stays as it is while tasks end: they are to run on next time. */
+  /**
+   * Shuts the swarm down. The managers are closed before the tasks are stopped, so that the stored
+   * state still says that the tasks should run at the next start.
+   */
   private synchronized void end(Duration limit) {
     if (closed) {
       return;
@@ -536,7 +571,8 @@ public final class EmbeddedCluster implements StateAccess, NodeAccess {
     if (options.dataDirectory() != null) {
       Closeables.quietly(() -> host.waiting().join(new UsageApi(host).checkpoint(), LAST_SAMPLE));
     }
-    Closeables.quietly(previousRun); // while the directory is still locked
+    // Delete the marker file while the managers still hold the lock on the directory.
+    Closeables.quietly(previousRun);
     Closeables.quietly(new MemberGroup(options, members.all()));
     CompletableFuture<?>[] ends =
         localNodes.values().stream()

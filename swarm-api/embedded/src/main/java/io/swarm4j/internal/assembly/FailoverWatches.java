@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
-/** Watches that fail over to the next leader without a gap. */
+/**
+ * Keeps the watches of a simulated swarm subscribed across leader changes, so that listeners miss
+ * no commit.
+ */
 final class FailoverWatches {
   private final List<Watch> watches = new ArrayList<>();
 

@@ -16,8 +16,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sockets of a halted node, which stay open so that its clients meet silence: those of a task
- * until its address may go to another, the published ports until the node is down. Thread-safe.
+ * Keeps the sockets of a halted node open but unresponsive, so that clients time out as they would
+ * after a power failure.
+ *
+ * <p>A task's sockets stay open until its address can be reassigned. The published ports stay open
+ * until the node is marked as down. This class is thread-safe.
  */
 final class HaltedNode implements AutoCloseable {
   private final NodeId node;
@@ -30,7 +33,10 @@ final class HaltedNode implements AutoCloseable {
     this.tasks = new LinkedHashMap<>(tasks);
   }
 
-  /** Takes over the published ports, which the data plane has closed at this address. */
+  /**
+   * Opens unresponsive sockets on the published TCP ports at the node's address, after the data
+   * plane has closed those ports.
+   */
   synchronized void occupyPublishedPorts(View view, String address) {
     if (!closed) {
       view.services().stream()
@@ -41,7 +47,10 @@ final class HaltedNode implements AutoCloseable {
     }
   }
 
-  /** Closes the sockets whose time is over; returns whether none is left. */
+  /**
+   * Closes the sockets that no longer need to stay open in the given state, and returns whether all
+   * sockets are closed.
+   */
   synchronized boolean release(View view) {
     Node known = view.node(node);
     if (known == null || known.status().state() == Node.NodeState.DOWN) {

@@ -16,12 +16,19 @@ import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the logs of an embedded swarm's managers: in memory, in the files of a single manager, or
- * replicated, each in a directory of its own.
+ * Chooses and creates the logs of an embedded swarm's managers.
+ *
+ * <p>Without a data directory, the logs are kept in memory. A single manager with a data directory
+ * uses plain files. Several managers use a replicated log, each in its own subdirectory, which
+ * requires the artifact {@code swarm-raft}. The class is stateless, and its methods block on disk
+ * access.
  */
 final class ManagerLogs {
 
-  /** Where the log of a single manager is kept, without effect, once it is replicated. */
+  /**
+   * The subdirectory to which a single manager's log is moved when the swarm switches to a
+   * replicated log. The moved log is no longer used.
+   */
   static final String FORMER_SINGLE = "single.superseded";
 
   private ManagerLogs() {}
@@ -36,10 +43,10 @@ final class ManagerLogs {
   }
 
   /**
-   * The managers' logs.
+   * Returns one log for each manager.
    *
-   * @param replication what makes logs for several managers; null where the artifact is missing, or
-   *     where nothing is kept
+   * @param replication the factory for replicated logs, or null if {@code swarm-raft} is not on the
+   *     class path or the swarm has no data directory
    */
   static List<? extends Log> of(
       SwarmOptions options, @Nullable ReplicatedLogs replication, @Nullable FaultInjection faults) {

@@ -15,7 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shuts the managers of this JVM down together; one after the other, each would lead for a moment.
+ * Shuts down all managers in this JVM concurrently. If they were closed one after another, the
+ * remaining managers would briefly elect new leaders.
  */
 record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberGroup.class);
@@ -42,7 +43,10 @@ record MemberGroup(SwarmOptions options, List<ManagerAssembly> members) implemen
     }
   }
 
-  /** The next leader, while the others end, is not to write what can not be committed. */
+  /**
+   * Stops the reconcilers of all managers and waits briefly for pending commits. This prevents a
+   * manager that becomes leader during the shutdown from writing changes that cannot be committed.
+   */
   private void rest() {
     CompletableFuture<?>[] resting =
         members.stream()

@@ -16,15 +16,18 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The managers of this JVM: which one leads, and what they know together. Thread-safe once they are
- * {@linkplain #open open}.
+ * The managers that run in this JVM. This class finds the current leader and provides the newest
+ * state among them. It is thread-safe after {@link #open} has been called.
  */
 final class Members {
   private final List<String> names;
   private final @Nullable FaultInjection faults;
   private final List<ManagerAssembly> all = new ArrayList<>();
 
-  /** Where faults can cut off any manager, no single one has all changes. */
+  /**
+   * The merged change feed of all managers, or null without fault injection. Faults can partition
+   * any manager, so no single manager is certain to see all changes.
+   */
   private volatile @Nullable ChangeFeed merged;
 
   Members(List<String> names, @Nullable FaultInjection faults) {
@@ -32,7 +35,10 @@ final class Members {
     this.faults = faults;
   }
 
-  /** Adds the manager of the next name. */
+  /**
+   * Adds a manager. Managers must be added in the order of the names that were passed to the
+   * constructor.
+   */
   void add(ManagerAssembly member) {
     all.add(member);
   }
@@ -41,7 +47,10 @@ final class Members {
     return all;
   }
 
-  /** Tells {@code listener} the name and term of each manager that begins to lead; before open. */
+  /**
+   * Registers a listener that receives the name and term of each manager that becomes leader. Must
+   * be called before {@link #open}.
+   */
   void onElection(ObjLongConsumer<String> listener) {
     for (int i = 0; i < all.size(); i++) {
       String name = names.get(i);
@@ -50,7 +59,7 @@ final class Members {
     }
   }
 
-  /** Opens them all; {@code onLeading} runs whenever one begins to lead. */
+  /** Opens all managers. The callback {@code onLeading} runs whenever a manager becomes leader. */
   void open(Runnable onLeading) {
     if (faults != null) {
       merged = ChangeFeed.ofNewest(all.stream().map(member -> member.manager().store()).toList());
@@ -59,7 +68,10 @@ final class Members {
     all.forEach(member -> member.manager().open());
   }
 
-  /** The index of the leader; -1 if there is none, or it is cut off and has not noticed yet. */
+  /**
+   * Returns the index of the leader, or -1 if there is no leader. A leader that is partitioned from
+   * the quorum but has not noticed yet does not count.
+   */
   private int leading() {
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i).manager().isLeading() && (faults == null || faults.hasQuorum(names.get(i)))) {
@@ -69,19 +81,25 @@ final class Members {
     return -1;
   }
 
-  /** The leader; without one the first manager, which refuses by itself, with the reason. */
+  /**
+   * Returns the leader. If there is no leader, returns the first manager, which then rejects
+   * requests with an explanation.
+   */
   Manager leader() {
     return all.get(Math.max(0, leading())).manager();
   }
 
-  /** Whether no manager leads, and one may soon. */
+  /** Returns whether there is currently no leader, but a leader can still be elected. */
   boolean isBetweenLeaders() {
     return (all.size() > 1 || faults != null)
         && leading() < 0
         && all.stream().anyMatch(member -> member.manager().store().failure().isEmpty());
   }
 
-  /** A node's way to the leader of the moment. */
+  /**
+   * Returns the connector through which a node's agent reaches whichever manager is the leader at
+   * the time of connecting.
+   */
   Managers seenFrom(String node) {
     return (receiver, closed) -> {
       int index = Math.max(0, leading());
@@ -91,7 +109,10 @@ final class Members {
     };
   }
 
-  /** The leader's state; between two leaders the newest, which has all that was confirmed. */
+  /**
+   * Returns the leader's state. During a leader change or under fault injection, returns the newest
+   * state of any manager, which includes all confirmed changes.
+   */
   View known() {
     if (faults == null && !all.isEmpty() && !isBetweenLeaders()) {
       return leader().store().view();
@@ -102,18 +123,21 @@ final class Members {
         .orElse(View.EMPTY);
   }
 
-  /** Reports what changes in {@link #known}. */
+  /** Returns the feed of changes to the state that {@link #known} returns. */
   ChangeFeed feed() {
     ChangeFeed ofAll = merged;
     return ofAll != null ? ofAll : leader().store().feed();
   }
 
-  /** The state that data planes follow, whichever manager leads. */
+  /**
+   * Returns the state that the data planes follow. Its source does not change when the leader
+   * changes.
+   */
   View followedView() {
     return merged != null ? known() : first().view();
   }
 
-  /** Reports what changes in {@link #followedView}. */
+  /** Returns the feed of changes to the state that {@link #followedView} returns. */
   ChangeFeed followedFeed() {
     ChangeFeed ofAll = merged;
     return ofAll != null ? ofAll : first().feed();

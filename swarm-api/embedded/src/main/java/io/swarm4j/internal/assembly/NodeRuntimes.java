@@ -14,13 +14,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The factory of a node that has several runtimes. */
+/** A runtime factory that combines several runtimes on one node. */
 public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFactory {
 
   /**
-   * A node's first runtime and those that were added.
+   * Returns a factory that combines a node's primary runtime with the added runtimes, or {@code
+   * first} itself if none were added.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if one of several brings its own data plane
+   * @throws io.swarm4j.model.InvalidSpecException if there are several runtimes and one of them has
+   *     its own data plane
    */
   public static RuntimeFactory of(RuntimeFactory first, List<RuntimeFactory> added) {
     if (added.isEmpty()) {
@@ -41,14 +43,20 @@ public record NodeRuntimes(List<RuntimeFactory> factories) implements RuntimeFac
     return new NodeRuntimes(all);
   }
 
-  /** What was added to the first runtime to make {@code factory}. */
+  /**
+   * Returns the added runtimes of a factory that {@link #of} has combined, or an empty list for any
+   * other factory.
+   */
   public static List<RuntimeFactory> added(RuntimeFactory factory) {
     return factory instanceof NodeRuntimes all
         ? all.factories.subList(1, all.factories.size())
         : List.of();
   }
 
-  /** Runs Java images in this JVM; the names of its threads are a prefix and the node's name. */
+  /**
+   * Returns a factory for runtimes that run Java images in this JVM. Their thread names consist of
+   * {@code threadPrefix} and the node's name.
+   */
   public static RuntimeFactory inJvm(JvmImages images, String threadPrefix) {
     return (node, time, loop) ->
         JvmRuntime.builder(time)

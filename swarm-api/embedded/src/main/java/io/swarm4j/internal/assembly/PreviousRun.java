@@ -16,21 +16,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells an embedded swarm that was closed from one whose JVM crashed. Its managers end before its
- * tasks do, so the nodes report these ends at the next start: as shut down, or else as failed.
- * Thread-safe.
+ * Detects whether the previous run of an embedded swarm was closed normally or its JVM crashed.
+ *
+ * <p>When a swarm is closed, its managers stop before its tasks, so the nodes report the
+ * termination of those tasks only at the next start. This class has the tasks reported as shut down
+ * after a normal close, and as failed after a crash. It is thread-safe.
  */
 final class PreviousRun implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PreviousRun.class);
 
-  /** Exists while the swarm is open. Hidden, so that every version ignores it. */
+  /**
+   * The name of the marker file that exists while the swarm is open. The file is hidden, so that
+   * every version of Swarm4J ignores it.
+   */
   private static final String MARKER = ".swarm4j-open";
 
   private final @Nullable Path marker;
   private final boolean crashed;
   private final Set<String> started = ConcurrentHashMap.newKeySet();
 
-  /** To be made once the swarm has its directory, if there is one, to itself. */
+  /**
+   * Checks for the marker file of a crashed run, and creates the marker for this run. Must be
+   * called after the swarm has locked its data directory.
+   *
+   * @param directory the data directory, or null if the swarm has none
+   */
   PreviousRun(@Nullable Path directory) {
     marker = directory == null ? null : directory.resolve(MARKER);
     crashed = marker != null && Files.exists(marker);
@@ -43,7 +53,11 @@ final class PreviousRun implements AutoCloseable {
     }
   }
 
-  /** The way to the managers for a new agent of a node. */
+  /**
+   * Returns the connector to the managers for a new agent of a node. After a normal close, the
+   * connector of the node's first agent reports the tasks of the previous run as shut down instead
+   * of failed.
+   */
   Managers forAgentOf(String node, Managers managers) {
     if (crashed || !started.add(node)) {
       return managers;

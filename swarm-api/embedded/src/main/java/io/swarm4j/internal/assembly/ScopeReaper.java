@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Empties scopes that were removed: it removes their services, deletes all else once the last task
- * has ended, and then the scope itself.
+ * Cleans up removed scopes. It first removes a scope's services, then deletes the remaining objects
+ * once the last task has stopped, and finally deletes the scope itself.
  */
 final class ScopeReaper implements Reconciler {
   private final Set<String> removed = new LinkedHashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Initialized by begin, which is called first.
   private Control control;
 
   @Override
@@ -42,7 +42,10 @@ final class ScopeReaper implements Reconciler {
     }
   }
 
-  /** Takes the next step; returns whether the scope is gone. */
+  /**
+   * Performs the next cleanup step for a removed scope, and returns whether the cleanup is
+   * complete.
+   */
   private static boolean isReaped(Transaction tx, String name) {
     Scope scope = tx.scopeNamed(name);
     if (scope == null || !scope.isRemoved()) {
@@ -55,7 +58,7 @@ final class ScopeReaper implements Reconciler {
       }
     }
     if (!services.isEmpty()) {
-      return false; // its tasks still need their networks and secrets
+      return false; // The remaining tasks still need their networks and secrets.
     }
     for (StoreObject object : Confinement.members(tx, name)) {
       if (tx.isFull()) {
@@ -63,7 +66,9 @@ final class ScopeReaper implements Reconciler {
       }
       tx.delete(object.id());
     }
-    if (scope.deletesData()) { // any node may have a volume that was released
+    // Ask every node to delete the data, because any node may still hold a volume that was released
+    // earlier.
+    if (scope.deletesData()) {
       tx.nodes().forEach(node -> PendingDeletions.add(tx, node.id(), name, ""));
     }
     tx.delete(scope.id());

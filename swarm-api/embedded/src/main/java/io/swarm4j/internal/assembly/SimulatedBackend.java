@@ -31,13 +31,19 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The facade's access to a simulated swarm. For the thread that owns the swarm. */
+/**
+ * Connects the public API to a simulated swarm. Reads and requests go to the {@link
+ * SimulatedCluster}, and watches move to each new leader.
+ *
+ * <p>The backend owns the cluster and closes it. It is not thread-safe, and may only be used by the
+ * thread that drives the simulation.
+ */
 public final class SimulatedBackend implements StateAccess, NodeAccess {
   private final SimulatedCluster cluster;
   private final Loop watchLoop;
   private final FailoverWatches watches = new FailoverWatches();
 
-  /** Takes over a swarm that runs. */
+  /** Returns a host for a running simulated cluster. Closing the host closes the cluster. */
   public static Host host(SimulatedCluster cluster, List<io.swarm4j.Admission> admission) {
     SimulatedBackend backend = new SimulatedBackend(cluster);
     SwarmOptions options =

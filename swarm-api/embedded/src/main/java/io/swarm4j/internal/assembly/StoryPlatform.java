@@ -27,7 +27,10 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The program of the simulator's story about transactions, and what must hold of its records. */
+/**
+ * The sample application that the simulator uses to test transactions and controllers, together
+ * with the invariants that its records must satisfy.
+ */
 public final class StoryPlatform implements SimulatedPlatform {
   private static final int MAX_APPS = 2;
   private static final Records.Codec<Integer> NUMBER =
@@ -61,7 +64,11 @@ public final class StoryPlatform implements SimulatedPlatform {
         });
   }
 
-  /** The limit holds only if lists are validated; the network and the record come together. */
+  /**
+   * Stores an app's record and its network in one transaction, unless the maximum number of apps is
+   * reached. The maximum holds under concurrency only if the commit validates list reads, which is
+   * what this method tests.
+   */
   @Override
   public CompletionStage<Long> deploy(String request, String app, int release) {
     return transact(
@@ -104,7 +111,10 @@ public final class StoryPlatform implements SimulatedPlatform {
     loop.close();
   }
 
-  /** See {@link SimulatedPlatform.Factory#problems}. */
+  /**
+   * Returns a description of each invariant of the sample application that the state violates. See
+   * {@link SimulatedPlatform.Factory#problems}.
+   */
   public static List<String> problems(View view, Set<String> confirmed, boolean atRest) {
     List<String> wrong = new ArrayList<>();
     Map<String, Integer> balances = numbers(view, "account");

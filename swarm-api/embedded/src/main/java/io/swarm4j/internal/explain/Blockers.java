@@ -23,16 +23,25 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
-/** Finds what keeps a service from converging until its users act, outside the service itself. */
+/**
+ * Finds external causes that block a service from converging until a user intervenes, namely failed
+ * dependencies and paused nodes.
+ */
 final class Blockers {
   private Blockers() {}
 
-  /** Why tasks wait for a service that has failed for good; empty if they do not. */
+  /**
+   * Returns an explanation if the service's tasks wait for a dependency that has failed
+   * permanently, or an empty string otherwise.
+   */
   static String failedDependency(View view, Service service) {
     return blockedDependency(view, service, Blockers::failure, new HashSet<>());
   }
 
-  /** Why tasks wait for a paused node, themselves or by a dependency; empty if they do not. */
+  /**
+   * Returns an explanation if the service's tasks wait for a paused node, directly or through a
+   * dependency, or an empty string otherwise.
+   */
   static String pause(View view, Service service) {
     String dependency = blockedDependency(view, service, Blockers::pausedNodes, new HashSet<>());
     return dependency.isEmpty() ? pausedNodes(view, service) : dependency;
@@ -83,7 +92,10 @@ final class Blockers {
     return "";
   }
 
-  /** Why all that is left to do waits for paused nodes; empty if it does not. */
+  /**
+   * Returns an explanation if all remaining work of the service is blocked by paused nodes, or an
+   * empty string otherwise.
+   */
   private static String pausedNodes(View view, Service service) {
     Set<String> paused = new TreeSet<>();
     for (Node node : view.nodes()) {
@@ -122,7 +134,10 @@ final class Blockers {
         .toList();
   }
 
-  /** Whether a task, or the one that is to replace it, needs a node that takes new tasks. */
+  /**
+   * Returns whether a task or its replacement needs a node that accepts new tasks, and therefore
+   * cannot proceed while the eligible nodes are paused.
+   */
   private static boolean isStuck(View view, Service service, Task task) {
     Node own = task.slot() instanceof SlotKey.OnNode on ? view.node(on.node()) : null;
     return (own == null || isPaused(own))

@@ -30,13 +30,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges services at one moment.
+ * Determines whether services have converged, have failed or are still changing, and explains why.
+ *
+ * <p>The result is computed only from an immutable view of the state and the given time, so the
+ * record can be used on any thread. Each evaluation visits the tasks of the service, and the more
+ * expensive explanations are built only when they are needed.
  *
  * @param view the committed state
- * @param ports published ports that are not open
- * @param placement how tasks are placed
+ * @param ports the published ports that could not be opened
+ * @param placement explains why tasks cannot be scheduled
  * @param now the current time
- * @param steady how long a task has to run before it counts
+ * @param steady how long a task must have been running before it counts as running
  */
 public record Convergences(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now, Duration steady) {
@@ -45,11 +49,14 @@ public record Convergences(
     view = Confinement.withNodes(view);
   }
 
-  /** Where a service stands, and why. */
+  /**
+   * The status of a service with its explanation. The {@code outcome} is null while the service is
+   * still changing.
+   */
   private record Verdict(
       Standing standing, String why, Instant since, @Nullable Convergence outcome) {}
 
-  /** The outcome of waiting for a service, or null while it is still on its way. */
+  /** Returns the outcome of waiting for a service, or null if the service is still changing. */
   public @Nullable Convergence judge(ServiceId id) {
     Service service = view.service(id);
     if (service == null || service.isRemoved()) {
@@ -66,8 +73,9 @@ public record Convergences(
   }
 
   /**
-   * Whether only a change of the state can bring an outcome. That is asked at each change, when the
-   * number of running tasks is not needed.
+   * Returns whether the service is being updated or has tasks that are not running yet, so that
+   * only a state change can produce an outcome. This check runs on every change, so it avoids
+   * counting the running tasks.
    */
   private boolean isOnItsWay(Service service) {
     UpdateStatus update = service.updateStatus();
@@ -79,7 +87,8 @@ public record Convergences(
   }
 
   /**
-   * When to look again at services that are on their way though nothing is to be done; or never.
+   * Returns the time at which the service should be evaluated again because its tasks will then
+   * have run long enough. Returns {@link Instant#MAX} if only a state change can alter the outcome.
    */
   public Instant next(ServiceId id) {
     Service service = view.service(id);
@@ -99,10 +108,13 @@ public record Convergences(
         : Instant.MAX;
   }
 
-  /** The verdict on a service that waits for what only its users can bring about; else null. */
+  /**
+   * Returns the verdict for a service that is blocked by a failed dependency or a paused node, or
+   * null if the service is not blocked.
+   */
   private @Nullable Verdict blocked(Service service) {
     if (ServiceWrites.isPaused(service)) {
-      return null; // it has a cause of its own
+      return null; // A paused update is reported with its own cause.
     }
     String failed = Blockers.failedDependency(view, service);
     if (!failed.isEmpty()) {
@@ -167,7 +179,10 @@ public record Convergences(
         new Convergence.Converged(service, tally.running()));
   }
 
-  /** When the canaries of a held release have run for long enough. */
+  /**
+   * Returns the time at which the canary tasks of a held release will have run long enough to
+   * count.
+   */
   private Instant steadyAt(Service service, Hold hold) {
     return service.canarySlots().isEmpty() ? Instant.MIN : hold.since().plus(steady);
   }
@@ -190,7 +205,10 @@ public record Convergences(
     return cause + "; a forced update starts it again";
   }
 
-  /** A job is what its spec says once its last run has completed, or while none is due. */
+  /**
+   * Returns the verdict for a job. A job has converged if its last run has completed, or if no run
+   * has been due yet.
+   */
   private Verdict judgeJob(Service service) {
     JobStatus job = service.job();
     JobRun last = job == null ? null : job.latest();
@@ -242,7 +260,10 @@ public record Convergences(
     return problems;
   }
 
-  /** The job that a held release waits for, or that has failed; null if there is none. */
+  /**
+   * Returns the first pre-release job that the service's held release is still waiting for or that
+   * has failed, or null if there is none.
+   */
   private @Nullable Service awaitedJob(Service service) {
     Hold hold = service.hold();
     return hold == null
@@ -257,7 +278,10 @@ public record Convergences(
             .orElse(null);
   }
 
-  /** The outcome of waiting for too short a time. */
+  /**
+   * Returns the outcome for a wait that timed out, including the problems that keep the service
+   * from converging.
+   */
   public Convergence timedOut(ServiceId id, Duration waited) {
     Service service = view.service(id);
     if (service == null || service.isRemoved()) {
@@ -272,7 +296,10 @@ public record Convergences(
         account.problems().isEmpty() ? List.of(undecided(account)) : account.problems());
   }
 
-  /** The same while no leader vouches for the state. */
+  /**
+   * Returns the outcome for a wait that timed out while the swarm had no leader, so that the task
+   * statuses could not be trusted.
+   */
   public Convergence leaderless(ServiceId id, Duration waited) {
     Service service = view.service(id);
     if (service == null || service.isRemoved()) {
@@ -283,12 +310,15 @@ public record Convergences(
     return new Convergence.TimedOut(waited, 0, Tally.wanted(view, service), List.of(problem));
   }
 
-  /** Always gives a reason, even if no single task is the cause. */
+  /**
+   * Returns a problem that describes the service as a whole, so that a timeout has a reason even if
+   * no single task is the cause.
+   */
   private static Problem undecided(ServiceAccount account) {
     return new Problem(null, account.service().name(), TaskState.RUNNING, null, account.doing());
   }
 
-  /** What can be said of a service. */
+  /** Returns an explanation of a service's status, with its task counts and problems. */
   public ServiceAccount account(Service service) {
     boolean job = service.spec().mode().isJob();
     Tally tally = Tally.of(view, service, steady);
@@ -307,14 +337,20 @@ public record Convergences(
         verdict.standing() == Standing.REACHED ? remarks(service) : problems(service));
   }
 
-  /** What is worth knowing of a service that has converged. */
+  /**
+   * Returns the issues that are still worth reporting for a converged service: tasks that run
+   * without their volume data, and tasks that are stuck stopping.
+   */
   private List<Problem> remarks(Service service) {
     List<Problem> all = new ArrayList<>(VolumeStanding.awayFromData(view, service));
     all.addAll(ServiceProblems.stopping(view, service));
     return all;
   }
 
-  /** Counts the tasks of a service by their condition. */
+  /**
+   * Returns the numbers of a service's tasks that are desired, running, ready, starting, unhealthy
+   * and outdated.
+   */
   public ServiceHealth health(Service service) {
     int running = 0;
     int ready = 0;

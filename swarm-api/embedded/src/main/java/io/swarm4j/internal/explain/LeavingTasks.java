@@ -29,7 +29,10 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Tells how far the tasks are that have to leave a node, and what those wait for that stay. */
+/**
+ * Reports the progress of the tasks that must leave a node, for example during a drain, and
+ * explains what delays them.
+ */
 public final class LeavingTasks {
   private static final Comparator<Task> BY_SERVICE =
       Comparator.comparing(Task::serviceId).thenComparing(Task::slot).thenComparing(Task::id);
@@ -42,15 +45,16 @@ public final class LeavingTasks {
     this.obstacles = new Obstacles(view, placement, now);
   }
 
-  /** Whether no task is left on a node. */
+  /** Returns whether a node has no tasks left, or no longer exists. */
   public static boolean isEmpty(View view, NodeId id) {
     Node node = view.node(id);
     return node == null || view.tasksOn(id).stream().noneMatch(task -> isThere(view, node, task));
   }
 
   /**
-   * Not one that still waits for a node, that an unreachable node cannot report as ended, or that
-   * stands for a standalone container.
+   * Returns whether a task still occupies the node. Unassigned and terminated tasks do not count,
+   * nor do the placeholder tasks of standalone containers. A task that was told to stop does not
+   * count if its node is unreachable and cannot confirm the stop.
    */
   private static boolean isThere(View view, Node node, Task task) {
     return !task.state().isBefore(TaskState.ASSIGNED)
@@ -59,7 +63,7 @@ public final class LeavingTasks {
         && !GuestServices.isGuest(view.specOf(task));
   }
 
-  /** All tasks that have to leave a node and are still there. */
+  /** Returns the progress of each task that must leave the node and is still on it. */
   public List<LeavingTask> from(Node node) {
     return view.tasksOn(node.id()).stream()
         .filter(task -> mustLeave(node, task))
@@ -68,7 +72,7 @@ public final class LeavingTasks {
         .toList();
   }
 
-  /** Whether a task that has to leave a node is still there. */
+  /** Returns whether the node still has a task that must leave it. */
   public boolean isAnyOn(Node node) {
     return view.tasksOn(node.id()).stream().anyMatch(task -> mustLeave(node, task));
   }
@@ -108,7 +112,8 @@ public final class LeavingTasks {
     } else if (TaskWaits.isForQuota(next)) {
       return leaving(task, Stage.WAITING, "", next.status().err());
     } else if (next.status().reason() instanceof Reason.NoSuitableNode) {
-      String why = next.nodeId() == null ? obstacles.of(next) : ""; // bound to one, it says more
+      // For a task that is bound to a node, its own error is more specific.
+      String why = next.nodeId() == null ? obstacles.of(next) : "";
       return leaving(task, Stage.WAITING, "", why.isEmpty() ? next.status().err() : why);
     }
     Takeover takeover = Objects.requireNonNull(next.takeover());
@@ -148,7 +153,7 @@ public final class LeavingTasks {
             + " (would help: a higher swarm4j.moves.max-missing)";
   }
 
-  /** Why nothing is being prepared yet that could take over. */
+  /** Returns the reason why a task that must leave its node has no replacement task yet. */
   private String beforeItsMove(Service service, Task task) {
     Task failed =
         latest(

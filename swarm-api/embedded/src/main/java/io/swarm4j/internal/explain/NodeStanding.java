@@ -17,20 +17,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Judges nodes at one moment.
+ * Explains the status of nodes at one point in time.
  *
  * @param view the committed state
- * @param ports published ports that are not open
- * @param placement how tasks are placed
+ * @param ports the published ports that could not be opened
+ * @param placement explains why tasks cannot be scheduled
  * @param now the current time
  */
 public record NodeStanding(
     View view, List<PortProblem> ports, PlacementModels placement, Instant now) {
 
-  /** What can be said of a node. */
+  /**
+   * Returns an explanation of a node's status, with its number of running tasks and its problems.
+   */
   public NodeAccount account(Node node) {
     boolean ready = node.status().state() == NodeState.READY;
-    int running = // what has ended on an unreachable node is unknown
+    // An unreachable node cannot report stops, so count only its tasks that should still run.
+    int running =
         (int)
             view.tasksOn(node.id()).stream()
                 .filter(task -> task.state() == TaskState.RUNNING)

@@ -21,7 +21,7 @@ import java.util.Locale;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-/** Tells why no node takes a task, in words that name what would have to change. */
+/** Explains why no node can run a task, and what would have to change. */
 public final class Obstacles {
   private static final int MAX_NAMES = 3;
 
@@ -35,7 +35,10 @@ public final class Obstacles {
     this.now = now;
   }
 
-  /** Why a task waits for a node; empty if one would take it now. */
+  /**
+   * Returns the reason why no node can run the task, with a remedy if one is known. Returns an
+   * empty string if the task could be scheduled now.
+   */
   String of(Task task) {
     Explanation why = placement.explain(task, view, now);
     if (why.isPlaceable()) {
@@ -91,7 +94,9 @@ public final class Obstacles {
         : "no node can run it: " + String.join(", ", reasons);
   }
 
-  /** That no node at all satisfies the constraints, though some may be there. */
+  /**
+   * Returns the message that no node satisfies the placement constraints, listing the constraints.
+   */
   static String unsatisfied(Placement placement) {
     return "no node satisfies " + constraints(placement);
   }
@@ -106,7 +111,10 @@ public final class Obstacles {
     return misnomer.isEmpty() ? constraint.toString() : constraint + " (" + misnomer + ")";
   }
 
-  /** What operators or the network did to a node that gets no new tasks. */
+  /**
+   * Returns a word that describes why a node accepts no new tasks, such as "paused", "drained" or
+   * "down".
+   */
   static String standing(Node node) {
     if (node.spec().availability() == Availability.PAUSE) {
       return "paused";
@@ -126,7 +134,10 @@ public final class Obstacles {
         : first + " and " + (nodes.size() - MAX_NAMES) + " more";
   }
 
-  /** {@code 4 GiB free (most: 2.1 GiB on w1)}. */
+  /**
+   * Describes the resource that the nodes lack for a task, for example {@code 4 GiB free (most: 2.1
+   * GiB on w1)}.
+   */
   private String shortage(TaskSpec spec, List<Node> nodes) {
     Resources wanted = spec.resources().reserved();
     if (wanted.memoryBytes() > 0

@@ -22,17 +22,24 @@ import java.util.WeakHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the scheduler's model of the views that were explained last. Loading one visits all tasks,
- * so without the cache the time to explain all services would be quadratic. Thread-safe.
+ * Caches the scheduler's placement model for the most recently explained views of the state.
+ * Building a model visits all tasks, so explaining all services would take quadratic time without
+ * the cache. This class is thread-safe.
  */
 public final class PlacementModels {
-  /** Readers that explain at the same time each have a view of their own. */
+  /**
+   * The maximum number of cached views. Several are kept, because concurrent callers may each have
+   * a different view.
+   */
   private static final int MAX_VIEWS = 4;
 
   private final PlacementOptions options;
   private final Map<View, SoftReference<Model>> models = new WeakHashMap<>();
 
-  /** What is derived from a view; it must not refer to the view, which is its weak key. */
+  /**
+   * The data that is cached for one view. It must not reference the view, because the view is its
+   * key in a weak map.
+   */
   private static final class Model {
     private final Map<NodeId, Resources> reserved = new HashMap<>();
     private @Nullable PlacementEngine engine;
@@ -42,7 +49,10 @@ public final class PlacementModels {
     this.options = options;
   }
 
-  /** Asks all filters about all nodes for a task. */
+  /**
+   * Evaluates all placement filters on all nodes for a task, and returns why each node is suitable
+   * or not.
+   */
   public Explanation explain(Task task, View seen, Instant now) {
     if (!seen.confinedTo().isEmpty() && seen.service(task.serviceId()) == null) {
       throw new NotFoundException("scope " + seen.confinedTo() + " has no such task");
@@ -57,7 +67,10 @@ public final class PlacementModels {
     }
   }
 
-  /** An explanation with the nodes as a view shows them, and no count of what it hides. */
+  /**
+   * Redacts an explanation for a tenant's view. Nodes are replaced by the form that the tenant may
+   * see, and task counts that include other scopes are removed.
+   */
   public static Explanation shown(Explanation whole, View view) {
     if (view.confinedTo().isEmpty()) {
       return whole;
@@ -75,7 +88,7 @@ public final class PlacementModels {
         : new Verdict.Refused(node, ((Verdict.Refused) verdict).refusals());
   }
 
-  /** The processors and memory that the tasks on a node reserve. */
+  /** Returns the total CPU and memory that the tasks on a node reserve. */
   Resources reserved(NodeId node, View seen) {
     View view = Confinement.whole(seen);
     Model model = model(view);

@@ -11,7 +11,10 @@ public final class Sentences {
 
   private Sentences() {}
 
-  /** {@code 2 of 3 running}, or {@code 1 of 1 has completed}. */
+  /**
+   * Formats a service's task counts, for example as {@code 2 of 3 running} or {@code 1 of 1 has
+   * completed}.
+   */
   public static String count(int running, int completed, int wanted) {
     String text = running + " of " + wanted + " running";
     String done = completed == 1 ? " has completed" : " have completed";
@@ -21,22 +24,29 @@ public final class Sentences {
     return running == 0 ? completed + " of " + wanted + done : text + ", " + completed + done;
   }
 
-  /** {@code no tasks}, {@code 1 task} or {@code 3 tasks}. */
+  /** Formats a number of tasks as {@code no tasks}, {@code 1 task} or {@code 3 tasks}. */
   public static String tasks(int count) {
     return count == 0 ? "no tasks" : count == 1 ? "1 task" : count + " tasks";
   }
 
-  /** {@code 1 of 3 tasks has left}: a node that is drained. */
+  /** Formats the progress of a node drain, for example as {@code 1 of 3 tasks has left}. */
   public static String left(int left, int all) {
     return left + " of " + tasks(all) + (left == 1 ? " has left" : " have left");
   }
 
-  /** What becomes of tasks that do not leave a drained node by themselves. */
+  /**
+   * Returns the message that the tasks remaining on a drained node will be stopped at the given
+   * deadline.
+   */
   public static String rest(Instant until) {
     return "the rest will be stopped at " + until.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** What a task does that is in a state, or several of them. */
+  /**
+   * Returns the verb phrase for a task state, such as "is running".
+   *
+   * @param one true for the singular form, false for the plural form
+   */
   public static String verb(TaskState state, boolean one) {
     return switch (state) {
       case NEW, PENDING, ASSIGNED, READY -> one ? "is waiting" : "are waiting";
@@ -51,7 +61,9 @@ public final class Sentences {
     };
   }
 
-  /** {@code 0.5 s}, {@code 90 s}, {@code 10 min} or {@code 3 h}. */
+  /**
+   * Formats a duration, for example as {@code 0.5 s}, {@code 90 s}, {@code 10 min} or {@code 3 h}.
+   */
   public static String span(Duration span) {
     if (span.toSeconds() > 120) {
       return span.toMinutes() <= 120 ? span.toMinutes() + " min" : span.toHours() + " h";

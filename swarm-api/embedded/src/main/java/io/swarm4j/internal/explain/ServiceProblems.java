@@ -19,9 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/**
- * What keeps the tasks of one service, or the service as a whole, from being what they should be.
- */
+/** Collects the problems that keep a service or its tasks from reaching the desired state. */
 public final class ServiceProblems {
   private final View view;
   private final Service service;
@@ -37,10 +35,10 @@ public final class ServiceProblems {
   }
 
   /**
-   * All that is wrong now.
+   * Returns all current problems of a service and its tasks.
    *
-   * @param ports published ports of the service that are not open
-   * @param steady how long a task has to run before it counts
+   * @param ports the service's published ports that could not be opened
+   * @param steady how long a task must have been running before it counts as running
    */
   static List<Problem> of(
       View view,
@@ -59,7 +57,10 @@ public final class ServiceProblems {
     return troubles.found;
   }
 
-  /** Tasks that were told to end and cannot; they remain when the service has converged. */
+  /**
+   * Returns a problem for each task that was told to stop but is stuck stopping. Such tasks can
+   * remain after the service has converged.
+   */
   static List<Problem> stopping(View view, Service service) {
     return view.tasksOf(service.id()).stream()
         .filter(task -> task.status().isStopping() && !task.isDesiredAlive())
@@ -77,7 +78,8 @@ public final class ServiceProblems {
   private void slot(SlotKey slot, Duration steady) {
     List<Task> tasks = view.tasksIn(service.id(), slot);
     if (service.spec().mode().isJob() && service.spec().effectiveJob().runsAtOnce()) {
-      tasks.removeIf(task -> task.specVersion() != service.specVersion()); // of earlier runs
+      // Ignore the tasks of earlier runs.
+      tasks.removeIf(task -> task.specVersion() != service.specVersion());
     }
     tasks.sort(Comparator.comparingLong(Task::generation));
     boolean proven = false;
@@ -135,7 +137,10 @@ public final class ServiceProblems {
     found.add(new Problem(null, service.name(), state, reason, text));
   }
 
-  /** A global service that no node wants has no task that could tell why. */
+  /**
+   * Adds a problem if a global service has no eligible node. Such a service has no task whose
+   * status could report the reason.
+   */
   private void nodes() {
     if (!(service.spec().mode() instanceof ServiceMode.Global) || Tally.wanted(view, service) > 0) {
       return;

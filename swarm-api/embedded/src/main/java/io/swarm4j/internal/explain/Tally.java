@@ -20,25 +20,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tasks of a service that is no job, counted against its current spec.
+ * The task counts of a service, compared with its current spec. The counts are not meant for jobs.
  *
- * @param wanted how many there shall be
- * @param running those that run the current spec and are ready
- * @param completed those that have done their work and are not to run again
- * @param givenUp those that failed and that the restart policy does not want to try again
- * @param changing whether others are still to come or to go
- * @param steadyAt when the youngest of those that run has run for long enough
+ * @param wanted the desired number of tasks
+ * @param running the number of tasks that run the current spec and are ready
+ * @param completed the number of tasks that have completed and will not be restarted
+ * @param givenUp the number of tasks that have failed and that the restart policy will not restart
+ * @param changing whether some tasks have yet to start or be replaced
+ * @param steadyAt the time at which the newest running task will have run long enough to count
  */
 public record Tally(
     int wanted, int running, int completed, int givenUp, boolean changing, Instant steadyAt) {
 
   /**
-   * How long a task has to run before it counts. Code that fails on its first line does so within
-   * milliseconds of its start, and within this time on a busy machine, too.
+   * The default time that a task must have been running before it counts as running. A program that
+   * fails immediately on startup does so within this time, even on a busy machine.
    */
   public static final Duration MOMENT = Duration.ofMillis(300);
 
-  /** Tasks that end after a longer life than this are in no crash loop. */
+  /** A task that ran at least this long before it exited is not considered part of a crash loop. */
   private static final Duration LONG_LIFE = Duration.ofMinutes(5);
 
   private static final Comparator<Task> OLDEST_FIRST = Comparator.comparingLong(Task::generation);
@@ -46,7 +46,7 @@ public record Tally(
   /**
    * Counts the tasks of a service.
    *
-   * @param steady how long a task has to run before it counts
+   * @param steady how long a task must have been running before it counts as running
    */
   static Tally of(View view, Service service, Duration steady) {
     int running = 0;
@@ -55,7 +55,7 @@ public record Tally(
     Instant steadyAt = Instant.MIN;
     for (Task task : view.tasksOf(service.id())) {
       if (service.isCanary(task)) {
-        continue; // an extra one
+        continue; // Canaries run in addition to the desired tasks.
       }
       if (!task.isDesiredAlive()) {
         ended |= endedByItself(task);
@@ -71,7 +71,10 @@ public record Tally(
     return ended && !changing ? tally.withEnded(view, service, steady) : tally;
   }
 
-  /** Whether tasks are still to come or to go; the first one tells. */
+  /**
+   * Returns whether some tasks of the service have yet to start or be replaced. Unlike {@link #of},
+   * this method stops at the first such task.
+   */
   static boolean isChanging(View view, Service service) {
     for (Task task : view.tasksOf(service.id())) {
       if (task.isDesiredAlive() && !runs(view, service, task)) {
@@ -81,7 +84,10 @@ public record Tally(
     return false;
   }
 
-  /** What slots tell whose tasks have ended by themselves. */
+  /**
+   * Returns this tally with the counts of the slots whose last task completed or failed. It also
+   * postpones {@code steadyAt} for slots that were restarted after a crash.
+   */
   private Tally withEnded(View view, Service service, Duration steady) {
     int done = 0;
     int lost = 0;
@@ -106,9 +112,15 @@ public record Tally(
   }
 
   /**
-   * When the newest task of a slot has stayed: in a crash loop, some task runs most of the time.
-   * After a crash it has to live longer than the task before it did, or for as long as roll-outs
-   * watch a new task. After two in a row only the first counts, unless that life was long.
+   * Returns the time at which the newest task of a slot has run long enough to be considered
+   * stable. Merely running is not enough, because a slot in a crash loop has a running task most of
+   * the time.
+   *
+   * <p>After one crash, the new task must outlive its predecessor or the update policy's monitor
+   * period, whichever is shorter. After two consecutive crashes, it must outlive its predecessor,
+   * unless the predecessor ran for at least {@link #LONG_LIFE}.
+   *
+   * @param slot the tasks of the slot, oldest first
    */
   static Instant provenAt(View view, Service service, List<Task> slot, Duration steady) {
     int newest = slot.size() - 1;
@@ -119,7 +131,8 @@ public record Tally(
     Duration life = Duration.between(failed.meta().createdAt(), failed.meta().updatedAt());
     boolean again = hasCrashed(view, service, slot, newest - 2);
     if (again) {
-      life = life.minus(service.spec().task().effectiveRestart().delay()); // it began with a wait
+      // A restarted task spent the restart delay waiting, not running.
+      life = life.minus(service.spec().task().effectiveRestart().delay());
     }
     Duration watched = service.spec().effectiveUpdate().monitor();
     boolean loops = again && life.compareTo(LONG_LIFE) < 0;
@@ -128,7 +141,10 @@ public record Tally(
     return started.plus(steady).plus(proof.isNegative() ? Duration.ZERO : proof);
   }
 
-  /** Whether the newest task of a slot follows two crashes in a row, and has yet to stay. */
+  /**
+   * Returns whether the newest task of a slot follows two consecutive crashes and has not yet run
+   * long enough to be considered stable.
+   */
   static boolean isInCrashLoop(View view, Service service, SlotKey key, Instant now) {
     List<Task> slot = view.tasksIn(service.id(), key);
     slot.sort(OLDEST_FIRST);
@@ -136,7 +152,10 @@ public record Tally(
         && provenAt(view, service, slot, MOMENT).isAfter(now);
   }
 
-  /** Whether the task at an index of its slot ran the current release and ended by itself. */
+  /**
+   * Returns whether the slot's task at {@code index} ran the current spec and exited on its own.
+   * Returns false for a negative index.
+   */
   private static boolean hasCrashed(View view, Service service, List<Task> slot, int index) {
     Task task = index < 0 ? null : slot.get(index);
     return task != null
@@ -149,7 +168,11 @@ public record Tally(
     return one.isAfter(other) ? one : other;
   }
 
-  /** What was known of a task before its node came into reach is to be confirmed by the node. */
+  /**
+   * Returns the time at which a running task has run long enough to count. If the task's status
+   * predates its node's last connection, the node is given a moment to confirm or correct that
+   * status.
+   */
   private static Instant steadyAt(View view, Task task, Duration steady) {
     Instant heard = task.meta().updatedAt();
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
@@ -158,18 +181,24 @@ public record Tally(
         : heard.plus(steady);
   }
 
-  /** Whether a task serves as the current spec wants it. */
+  /** Returns whether a task is serving and runs the service's current spec. */
   static boolean runs(View view, Service service, Task task) {
     return serves(view, task) && !OutdatedTasks.isOutdated(view, service, task);
   }
 
-  /** Whether a task serves; only a node that is connected can vouch for that. */
+  /**
+   * Returns whether a task is serving. The task's node must be connected, because the status from a
+   * disconnected node may be stale.
+   */
   static boolean serves(View view, Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     return task.status().isServing() && node != null && node.status().state() == NodeState.READY;
   }
 
-  /** Whether a task has ended without being stopped or lost with its node. */
+  /**
+   * Returns whether a task completed, failed or was rejected, as opposed to being stopped or lost
+   * with its node.
+   */
   static boolean endedByItself(Task task) {
     return (task.state() == TaskState.COMPLETE
             || task.state() == TaskState.FAILED
@@ -182,7 +211,10 @@ public record Tally(
         && service.spec().task().effectiveRestart().condition() != RestartCondition.ANY;
   }
 
-  /** How many tasks a service shall have now. */
+  /**
+   * Returns the number of tasks that a service should currently have. For a global service, this is
+   * the number of eligible nodes.
+   */
   public static int wanted(View view, Service service) {
     ServiceMode mode = service.spec().mode();
     if (mode instanceof ServiceMode.Replicated replicated) {
@@ -206,7 +238,10 @@ public record Tally(
             && isWanted(view, service, node, new ImageNodes(view.nodes(), service.spec().task())));
   }
 
-  /** A node that is paused or lacks the image keeps the task that it has and gets no new one. */
+  /**
+   * Returns whether a global service should have a task on the node. A node that is paused or lacks
+   * the image counts only if it already has a task.
+   */
   private static boolean isWanted(View view, Service service, Node node, ImageNodes images) {
     return !node.mustBeEmpty()
         && service.spec().task().placement().allows(node)
@@ -215,13 +250,19 @@ public record Tally(
                 .anyMatch(Task::isDesiredAlive));
   }
 
-  /** Whether nothing more is to be done, but to see whether it lasts. */
+  /**
+   * Returns whether all desired tasks are running or have completed, regardless of how long they
+   * have been running.
+   */
   boolean isReached(Service service) {
     boolean some = wanted > 0 || !(service.spec().mode() instanceof ServiceMode.Global);
     return !changing && some && running + completed == wanted;
   }
 
-  /** Whether nothing more will be done, though something is missing. */
+  /**
+   * Returns whether the service lacks tasks that the restart policy will not replace, and nothing
+   * else is in progress.
+   */
   boolean isGivenUp() {
     return !changing && givenUp > 0 && running + completed + givenUp >= wanted;
   }

@@ -20,10 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges tasks at one moment.
+ * Explains the status of tasks at one point in time.
  *
  * @param view the committed state
- * @param placement how tasks are placed
+ * @param placement explains why tasks cannot be scheduled
  * @param now the current time
  */
 public record TaskStanding(View view, PlacementModels placement, Instant now) {
@@ -32,11 +32,14 @@ public record TaskStanding(View view, PlacementModels placement, Instant now) {
     view = Confinement.withNodes(view);
   }
 
-  /** What can be said of a task. */
+  /**
+   * Returns an explanation of a task's desired state, actual state and problems, and of what
+   * happens next.
+   */
   public Account account(Task task) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
     WaitReasons waits = new WaitReasons(view, placement, now);
-    Set<String> problems = new LinkedHashSet<>(); // the same may be known twice
+    Set<String> problems = new LinkedHashSet<>(); // Two sources may report the same problem.
     problems.add(Relocation.remark(view, task, TaskErrors.forExplanation(view, task).err()));
     problems.add(VolumeHomes.awayFromData(view, task));
     if (task.status().isStopping()) {

@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Explains volumes, and what they mean for tasks. */
+/** Explains the status of volumes, and how the location of their data affects tasks. */
 public final class VolumeStanding {
   private static final int MAX_NAMES = 5;
   private static final String REMEDY =
@@ -25,7 +25,10 @@ public final class VolumeStanding {
 
   private VolumeStanding() {}
 
-  /** What can be said of a volume. */
+  /**
+   * Returns an explanation of where a volume's data is stored, and which tasks use it or wait for
+   * it.
+   */
   public static Account account(View view, Volume volume) {
     Node home = view.node(volume.home());
     String place =
@@ -79,7 +82,10 @@ public final class VolumeStanding {
     return task.slot() instanceof SlotKey.Numbered && VolumeHomes.onlyHome(view, task) != null;
   }
 
-  /** Adds to the obstacle of a waiting task that its data keeps it from all other nodes. */
+  /**
+   * Extends the explanation of why a task cannot be scheduled, if the task is tied to one node by
+   * its volume data. Otherwise returns {@code obstacle} unchanged.
+   */
   static String withData(View view, Task task, String obstacle) {
     Node home = task.nodeId() == null ? null : view.node(task.nodeId());
     return home == null || !isHeldByData(view, task)
@@ -87,7 +93,10 @@ public final class VolumeStanding {
         : obstacle + "; " + VolumeHomes.text(view, task, home.hostname()) + " (" + REMEDY + ")";
   }
 
-  /** The running tasks of a service that have started away from their data. */
+  /**
+   * Returns a problem for each running task of a service that started on a different node than the
+   * one that holds its volume data.
+   */
   static List<Problem> awayFromData(View view, Service service) {
     if (!VolumeHomes.isKept(service.spec())) {
       return List.of();

@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tells why tasks do not run yet, and when they start. */
+/** Explains why tasks are not running yet, and when they will start. */
 public final class WaitReasons {
   private final View view;
   private final Instant now;
@@ -23,14 +23,19 @@ public final class WaitReasons {
     this.obstacles = new Obstacles(view, placement, now);
   }
 
-  /** Why a task does not run yet, and when it starts if that is known. */
+  /**
+   * Returns the reason why a task is not running yet, followed by its start time if that is known.
+   */
   String of(Task task) {
     String cause = cause(task);
     String start = start(task);
     return cause.isEmpty() || start.isEmpty() ? cause + start : cause + "; " + start;
   }
 
-  /** Why a task does not run yet; empty if only time has to pass. */
+  /**
+   * Returns the reason why a task is not running yet, or an empty string if the task only waits for
+   * its restart delay.
+   */
   String cause(Task task) {
     Reason reason = task.status().reason();
     if (reason instanceof Reason.RestartDelay) {
@@ -44,7 +49,8 @@ public final class WaitReasons {
           && !before.serviceId().equals(task.serviceId())) {
         return "the task of the removed service of this name is stopping: " + before.status().err();
       }
-      String awaited = task.status().err(); // the service for lack of which that runs on
+      // If set, the error names the dependency that the previous task keeps running for.
+      String awaited = task.status().err();
       return awaited.isEmpty() ? "the task before it has not ended yet" : awaited;
     } else if (reason instanceof Reason.NoSuitableNode) {
       String text =
@@ -59,7 +65,10 @@ public final class WaitReasons {
     return error(task.status());
   }
 
-  /** When a task starts that waits for its time; empty if it waits for something else. */
+  /**
+   * Returns a message such as "it starts in 5 s" for a task that waits for a restart delay or
+   * backoff, or an empty string for any other task.
+   */
   String start(Task task) {
     Reason reason = task.status().reason();
     return reason instanceof Reason.RestartDelay delay
@@ -73,7 +82,7 @@ public final class WaitReasons {
         + (wait.isNegative() || wait.isZero() ? "now" : "in " + Sentences.span(wait));
   }
 
-  /** What a task reports of itself: its error, or else its message. */
+  /** Returns the error of a task status, or its message if there is no error. */
   static String error(TaskStatus status) {
     return status.err().isEmpty() ? status.message() : status.err();
   }

@@ -7,7 +7,10 @@ import io.swarm4j.model.TaskStatus;
 import io.swarm4j.model.internal.Disclosure;
 import java.util.Map;
 
-/** Why tasks come, wait and end, as the second half of a sentence. */
+/**
+ * Phrases the causes of task, node and update events for the history, as clauses that can follow
+ * the word "because".
+ */
 public final class Causes {
   private static final Map<String, String> ENDS =
       Map.of(
@@ -26,18 +29,26 @@ public final class Causes {
 
   private Causes() {}
 
-  /** Why a node is in its state, after what Docker calls it. */
+  /**
+   * Translates Docker's status message for a node into a cause for the history. An unknown message
+   * is returned unchanged.
+   */
   static String ofNode(String message) {
     return NODES.getOrDefault(message, message);
   }
 
-  /** Why a roll-out has stopped: {@code update paused due to failure} is {@code of failure}. */
+  /**
+   * Extracts the cause from the status message of an update. For example, {@code update paused due
+   * to failure} yields {@code of failure}.
+   */
   static String ofRollout(String message) {
     int cause = message.indexOf(" due to ");
     return cause < 0 ? message : "of " + message.substring(cause + " due to ".length());
   }
 
-  /** Why a task is in its state; empty if there is nothing to say. */
+  /**
+   * Returns the cause of a task's current state, or an empty string if there is no notable cause.
+   */
   static String of(Task task) {
     TaskStatus status = Disclosure.summary(task.status());
     Reason reason = status.reason();
@@ -64,7 +75,10 @@ public final class Causes {
     return error;
   }
 
-  /** Why there is a task at all; empty if it is the first in its slot. */
+  /**
+   * Returns why a task was created to replace another task, such as an update or a move. Returns an
+   * empty string if the task records no such takeover.
+   */
   static String ofOrigin(Task task) {
     Takeover takeover = task.takeover();
     if (takeover == null) {

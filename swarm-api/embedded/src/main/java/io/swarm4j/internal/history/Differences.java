@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 
-/** Finds in what two states of a swarm differ. */
+/** Computes the differences in services, nodes and tasks between two states of a swarm. */
 public final class Differences {
   private final View from;
   private final View to;
@@ -26,7 +26,10 @@ public final class Differences {
     this.to = to;
   }
 
-  /** By kind and name. */
+  /**
+   * Returns the differences between two states, ordered by kind of object (services, nodes, tasks)
+   * and then by name.
+   */
   static List<HistoryDifference> between(View from, View to) {
     Differences differences = new Differences(from, to);
     differences.add(Subject.SERVICE, services(from), services(to), differences::ofServices);
@@ -73,7 +76,7 @@ public final class Differences {
     return byName;
   }
 
-  /** The newest task of each slot that is wanted. */
+  /** Returns the newest task that should be running in each slot, keyed by the slot's name. */
   private static Map<String, Task> tasks(View view) {
     Map<String, Task> byName = new TreeMap<>();
     for (Task task : view.tasks()) {

@@ -11,20 +11,23 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Adds who has drained a node to what followed from it. The history is read from its end, so the
- * drain itself comes last.
+ * Adds the name of the user who drained a node to the history entries that the drain caused. The
+ * history is read backwards, so these entries are found before the drain itself and are amended
+ * afterwards.
  */
 public final class DrainAuthors {
   private final List<HistoryEntry> newestFirst;
 
-  /** By cause, the positions of the entries that have no author yet. */
+  /**
+   * Maps each drain cause to the indexes of the history entries that still lack the drain's author.
+   */
   private final Map<String, List<Integer>> nameless = new HashMap<>();
 
   DrainAuthors(List<HistoryEntry> newestFirst) {
     this.newestFirst = newestFirst;
   }
 
-  /** Takes notice of the last entry. */
+  /** Remembers the most recently added history entry if a node drain caused it. */
   void addLast() {
     int index = newestFirst.size() - 1;
     String cause = newestFirst.get(index).cause();
@@ -33,19 +36,26 @@ public final class DrainAuthors {
     }
   }
 
-  /** Whether earlier commits add nothing to the entries. */
+  /**
+   * Returns whether the author of every remembered drain has been looked up, so that no earlier
+   * commits need to be read.
+   */
   boolean areNamed() {
     return nameless.isEmpty();
   }
 
-  /** Adds the names if nodes are drained from this commit on. */
+  /**
+   * For each node drain that the given commit starts, adds the commit's author to the history
+   * entries that the drain caused.
+   */
   void name(Step step, List<Change> changes) {
     if (nameless.isEmpty()) {
       return;
     }
     for (Change change : changes) {
       if (change.after() instanceof Node node && isBegin(change, node)) {
-        String cause = "node " + node.hostname() + " is drained"; // as the engine gives it
+        // This must match the cause that the orchestrator stores.
+        String cause = "node " + node.hostname() + " is drained";
         List<Integer> indexes = nameless.remove(cause);
         String actor = step.authorOf(node.id());
         if (indexes != null && !actor.isEmpty()) {

@@ -13,11 +13,17 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What differs between two states of a thing, as far as everybody may know. */
+/**
+ * Computes the fields that differ between two versions of a service or node, with sensitive values
+ * hidden.
+ */
 public final class FieldChanges {
   private FieldChanges() {}
 
-  /** With the values that {@link Disclosure} shows. */
+  /**
+   * Returns the fields that differ between two service specs, with values redacted as {@link
+   * Disclosure} specifies.
+   */
   static List<FieldChange> of(ServiceSpec before, ServiceSpec after) {
     return RecordText.shownChanges(before, after).stream()
         .map(field -> shown(field, before.mode(), after.mode()))
@@ -62,7 +68,10 @@ public final class FieldChanges {
     return value == null ? null : value.toString();
   }
 
-  /** The fields in words. */
+  /**
+   * Formats field changes as a comma-separated text. For a field with a hidden value, the text says
+   * only that the field changed.
+   */
   static String text(List<FieldChange> fields) {
     return fields.stream()
         .map(field -> isHidden(field) ? field.path() + " changed" : field.toString())

@@ -23,24 +23,27 @@ import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** The history that a state carries. */
+/**
+ * Implements {@link History} by rewinding the current state through the commits that are stored
+ * with it.
+ */
 public record HistoryApi(Present host) implements History {
 
-  /** Gives the state whose history is read. */
+  /** Supplies the current state, whose history is read. */
   @FunctionalInterface
   public interface Present {
     View view();
   }
 
-  /** Tells when all is found that was asked for. */
+  /** Decides when the backward search through the history can stop. */
   @FunctionalInterface
   private interface End {
     /**
-     * Looks before a commit is taken back.
+     * Returns whether the search can stop before the next commit is undone.
      *
-     * @param next that commit
-     * @param past the state after it
-     * @param any whether something was found
+     * @param next the commit that would be undone next
+     * @param past the state immediately after that commit
+     * @param any whether the search has found any entry so far
      */
     boolean isReached(Step next, Rewind past, boolean any);
   }

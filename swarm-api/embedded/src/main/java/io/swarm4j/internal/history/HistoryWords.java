@@ -30,25 +30,42 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Says in words what one commit has changed. */
+/**
+ * Converts the changes of one commit into human-readable {@link HistoryEntry} objects.
+ *
+ * <p>The entries are derived on demand from the objects before and after the commit. No text has to
+ * be stored, but causes and authors that the commit does not record must be inferred.
+ *
+ * <p>An instance holds indexes of one commit's changes, and is confined to the thread that reads
+ * the history.
+ */
 public final class HistoryWords {
   private final Step step;
   private final List<Change> changes;
   private final Rewind before;
 
-  /** Services and nodes that it has changed: others are named after them. */
+  /**
+   * The objects other than tasks that the commit changed. They supply the service and node names
+   * that appear in the entries.
+   */
   private final Map<Id, StoreObject> changed = new HashMap<>();
 
-  /** Tasks that it has started away from their data, and where that is. */
+  /**
+   * Maps each task that the commit started without its volume data to a description of where that
+   * data remains.
+   */
   private final Map<TaskId, String> leftBehind = new HashMap<>();
 
-  /** Tasks that it has ended, by service and slot; null until first needed. */
+  /**
+   * The tasks that the commit terminated or gave up, keyed by service id and slot. The map is null
+   * until it is first needed.
+   */
   private @Nullable Map<List<Object>, Task> ended;
 
   /**
-   * Speaks of one commit.
+   * Creates the formatter for one commit.
    *
-   * @param before gone back to the state before it
+   * @param before the state, rewound to just before the commit
    */
   HistoryWords(Step step, List<Change> changes, Rewind before) {
     this.step = step;
@@ -69,7 +86,7 @@ public final class HistoryWords {
     }
   }
 
-  /** What an object is called. */
+  /** Returns the display name of an object, such as {@code web.2} for a task. */
   String name(StoreObject object) {
     if (object instanceof Task task) {
       return (object(task.serviceId()) instanceof Service service
@@ -94,7 +111,7 @@ public final class HistoryWords {
     return id == null ? "" : object(id) instanceof Node node ? node.hostname() : id.toString();
   }
 
-  /** What has happened to an object. */
+  /** Returns the history entry that describes a change to a task, service, volume or node. */
   HistoryEntry entry(Change change) {
     StoreObject was = change.before();
     StoreObject is = change.after();
@@ -167,7 +184,8 @@ public final class HistoryWords {
               : Sentences.verb(is.state(), true);
       part = is.state().isAfter(TaskState.ASSIGNED) ? host(is.nodeId()) : "orchestrator";
     } else if (isGivenUp(was, is)) {
-      fields.add(new FieldChange("node", host(is.nodeId()), null)); // its state is unknown
+      // The task's state on the lost node is unknown.
+      fields.add(new FieldChange("node", host(is.nodeId()), null));
       text = "is being replaced";
       part = "orchestrator";
     } else if (was.desiredState() != is.desiredState()) {
@@ -184,7 +202,10 @@ public final class HistoryWords {
     return entry(is, was == null ? Kind.CREATED : Kind.CHANGED, fields, text, cause, part);
   }
 
-  /** Why there is a task at all. */
+  /**
+   * Returns the reason why a task was created, such as an update or the failure of the slot's
+   * previous task.
+   */
   private String origin(Task task) {
     String cause = Causes.ofOrigin(task);
     Task earlier = cause.isEmpty() ? ended().get(slot(task)) : null;
@@ -196,7 +217,7 @@ public final class HistoryWords {
         : Causes.of(earlier);
   }
 
-  /** Whether a task is replaced because its node is lost. */
+  /** Returns whether this change marks a task for replacement because its node was lost. */
   private static boolean isGivenUp(@Nullable Task was, Task is) {
     return was != null
         && was.isDesiredAlive()
@@ -273,7 +294,10 @@ public final class HistoryWords {
         "orchestrator");
   }
 
-  /** A step of a held release. */
+  /**
+   * Returns the history entry for progress of a held release, which is an update that waits for
+   * jobs, canaries or approval.
+   */
   private HistoryEntry held(Service was, Service is, List<FieldChange> fields) {
     Hold before = was.hold();
     Hold after = is.hold();
@@ -337,7 +361,9 @@ public final class HistoryWords {
     return entry(is, kind, List.of(), String.join(" and ", texts), "", "orchestrator");
   }
 
-  /** The claims that a volume has in one version and not in another. */
+  /**
+   * Returns the claims that the volume version {@code one} has and the version {@code other} lacks.
+   */
   private static List<Volume.Claim> without(@Nullable Volume one, @Nullable Volume other) {
     Set<Volume.Claim> others = other == null ? Set.of() : Set.copyOf(other.claims());
     return one == null

@@ -1,4 +1,9 @@
-/** <strong>Not API.</strong> Reads the history that a state carries, and puts it into words. */
+/**
+ * Reads the history that is stored with the swarm's state, and converts it into readable entries.
+ * Start reading at {@link HistoryApi}.
+ *
+ * <p><strong>Not API.</strong> This package may change without notice.
+ */
 @NullMarked
 package io.swarm4j.internal.history;
 

@@ -7,25 +7,32 @@ import java.net.SocketException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a swarm begins to choose published ports if 127.0.0.1 is the only address. All swarms of
- * the machine share that address, and would otherwise choose the same ports. A lease is the last
- * UDP port of a hundred, so it ends with its process.
+ * Reserves a block of 100 dynamically assigned published ports on a machine whose only loopback
+ * address is 127.0.0.1. All swarms on such a machine share that address, and would otherwise choose
+ * the same ports.
  *
- * @param socket null if nothing is leased
+ * <p>The block is reserved by binding its last port for UDP, so the reservation ends when the
+ * process exits.
+ *
+ * @param first the first port of the block
+ * @param socket the socket that holds the reservation, or null if no block is reserved
  */
 record DynamicPortLease(int first, @Nullable DatagramSocket socket) implements AutoCloseable {
   static final DynamicPortLease NONE = new DynamicPortLease(PortAllocator.DYNAMIC_FIRST, null);
 
   private static final int SIZE = 100;
 
-  /** The first ports that no other swarm has; {@link #NONE} if there are none. */
+  /**
+   * Reserves the first block of ports that no other swarm holds. Returns {@link #NONE} if all
+   * blocks are taken.
+   */
   static DynamicPortLease take() {
     for (int first = NONE.first; first + SIZE <= PortAllocator.DYNAMIC_LAST; first += SIZE) {
       try {
         return new DynamicPortLease(
             first, new DatagramSocket(first + SIZE - 1, Ip.v4(127, 0, 0, 1).toInetAddress()));
       } catch (SocketException taken) {
-        // by another swarm
+        // Another swarm holds this block, so try the next block.
       }
     }
     return NONE;

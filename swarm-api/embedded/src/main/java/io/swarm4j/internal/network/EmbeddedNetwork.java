@@ -36,8 +36,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses and the data plane of an embedded swarm: one plane in user space for all nodes, or
- * those that come with their runtimes. Thread-safe once it is started.
+ * Manages the addresses and the data plane of an embedded swarm.
+ *
+ * <p>By default, one user-space data plane carries the traffic of all nodes. It needs no
+ * privileges, but supports only the subnets of the swarm's address plan. If the nodes' runtimes
+ * provide their own data planes, this class delegates to those instead.
+ *
+ * <p>The class owns the user-space data plane and service discovery. It is thread-safe after {@link
+ * #start} has been called.
  */
 public final class EmbeddedNetwork extends UserSpaceNetwork {
   private final SwarmOptions options;
@@ -49,7 +55,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   private volatile NetworkSurroundings surroundings;
   private volatile AddressPlan addresses = AddressPlan.none();
 
-  /** Carries nothing before {@link #start}. Blocks while the routes of hosts are read. */
+  /**
+   * Creates the network, which carries no traffic until {@link #start} is called. Blocks while it
+   * reads the routing tables of the hosts.
+   */
   public EmbeddedNetwork(SwarmOptions options, Loop loop, Supplier<View> views) {
     super(options.name());
     this.options = options;
@@ -62,7 +71,7 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     this.dynamicPorts = shared ? DynamicPortLease.take() : DynamicPortLease.NONE;
   }
 
-  /** The data planes that the runtimes of a swarm's first nodes bring. */
+  /** Returns the data planes that the runtimes of the swarm's initial nodes provide. */
   public static List<NodeNetwork> ofFirstNodes(SwarmOptions options) {
     return options.nodes().stream().flatMap(node -> Stream.ofNullable(of(options, node))).toList();
   }
@@ -72,7 +81,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return runtime == null ? null : runtime.network();
   }
 
-  /** What the allocator of a swarm has to know. Blocks while the routes of hosts are read. */
+  /**
+   * Returns the address allocator's options for a swarm. Blocks while it reads the routing tables
+   * of the hosts.
+   */
   public static AllocatorOptions allocation(SwarmOptions options) {
     List<NodeNetwork> planes = ofFirstNodes(options);
     return AllocatorOptions.DEFAULT
@@ -87,9 +99,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Uses some addresses, and carries their traffic if they are this process's own.
+   * Adopts an address plan, and starts the user-space data plane if this process has leased the
+   * plan's addresses.
    *
-   * @param relays of injected faults; null if the swarm has none
+   * @param relays the relays that inject network faults, or null if fault injection is disabled
    */
   public void start(
       AddressPlan plan, Supplier<View> states, ChangeFeed feed, @Nullable BackendRelays relays) {
@@ -100,7 +113,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     }
   }
 
-  /** Adds the data plane that a node's runtime brings, and returns it; null if it brings none. */
+  /**
+   * Registers and returns the data plane that a node's runtime provides. Returns null if the
+   * runtime provides none.
+   */
   public @Nullable NodeNetwork add(NodeOptions node) {
     NodeNetwork network = of(options, node);
     if (network != null) {
@@ -109,7 +125,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return network;
   }
 
-  /** What it holds from its construction on, also if it is never started. */
+  /**
+   * Returns the reservation of dynamic ports that the constructor took. The caller must close it
+   * even if the network is never started.
+   */
   public AutoCloseable lease() {
     return dynamicPorts;
   }
@@ -129,7 +148,11 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return nodeNetworks;
   }
 
-  /** See {@link UserSpacePlane#setHalted}; completes with whether that plane has the ports. */
+  /**
+   * Closes the published ports of a halted node, or reopens them, as {@link
+   * UserSpacePlane#setHalted} does. The stage completes with false if no user-space data plane is
+   * running.
+   */
   public CompletionStage<Boolean> setHalted(NodeId node, boolean halted) {
     UserSpacePlane open = plane.running();
     return open == null
@@ -137,7 +160,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
         : open.setHalted(node, halted).thenApply(done -> true);
   }
 
-  /** Waits no longer for the data plane of a node. */
+  /**
+   * Unregisters the data plane of a node, so that changes no longer wait for that node to apply
+   * them.
+   */
   public void forget(NodeOptions node) {
     nodeNetworks.forget(node.name());
   }
@@ -154,8 +180,9 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
   }
 
   /**
-   * Whether an address leads to a task of this swarm. Without a data plane it leads nowhere, or to
-   * another program; in virtual time it is never called.
+   * Returns whether an address can be given to clients as the address of a task. Without a data
+   * plane, the address would lead nowhere or to another program. Under virtual time any address is
+   * accepted, because no connection is ever opened.
    */
   private boolean isHeld(Ip address) {
     return addresses.holds(address)
@@ -172,7 +199,10 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
     return addresses.holds(address) ? new InetSocketAddress(address.toInetAddress(), port) : null;
   }
 
-  /** What tasks find by name, and the servers for those that are programs of their own. */
+  /**
+   * Returns the resolver with which tasks look up service names. While the user-space data plane
+   * runs, the resolver also supports tasks that run as separate programs.
+   */
   public NameResolver names() {
     PortMap ports = addresses.ports();
     if (ports != null) {

@@ -33,12 +33,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The user-space data plane of a machine on which the nodes of a swarm are processes: one manager's
- * process carries the traffic of all of them.
+ * Runs the user-space data plane on a machine whose nodes are separate processes. One manager's
+ * process carries the traffic of all these nodes.
  *
- * <p>The first one to lead takes the swarm's block of loopback addresses. It keeps them for as long
- * as it is a manager, whichever manager leads, so that published ports and connections outlast a
- * change of the leader. When it ends, the leader takes its place. Thread-safe.
+ * <p>The first manager to become leader leases the swarm's block of loopback addresses. It keeps
+ * the block for as long as it is a manager, so that published ports and connections survive a
+ * leader change. When that process exits, its connections break and the current leader takes over.
+ *
+ * <p>This class is thread-safe. The lease and the data plane are managed on its own event loop.
  */
 public final class LeaderNetwork extends UserSpaceNetwork {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderNetwork.class);
@@ -54,15 +56,19 @@ public final class LeaderNetwork extends UserSpaceNetwork {
   private volatile boolean closed;
   private volatile @Nullable Manager leading;
 
-  /** Whether the process of another manager carries the traffic, as far as this one knows. */
+  /**
+   * Whether the last attempt to start the data plane found that another manager's process is
+   * running it.
+   */
   private volatile boolean elsewhere;
 
   /**
-   * Carries nothing before {@link #follow}.
+   * Creates the network, which carries no traffic until {@link #follow} is called.
    *
-   * @param localhost whether published ports are open on 127.0.0.1, too
+   * @param localhost whether published ports are also opened on 127.0.0.1
    * @param neighbours the other machines of the swarm
-   * @param earlier gives the plane that this process began while another machine led; null if none
+   * @param earlier supplies the data plane that this process started while the leader was on
+   *     another machine, or null if there is none
    */
   public LeaderNetwork(
       String name,
@@ -78,7 +84,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     this.loop = time.newLoop("swarm-" + name + "-leader-network");
   }
 
-  /** Whether this process has begun to carry the traffic of its machine as that of the leader. */
+  /**
+   * Returns whether this process started the machine's data plane when it became leader, and is
+   * still running it.
+   */
   public boolean isCarrying() {
     return !closed && plane.running() != null;
   }
@@ -88,7 +97,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     return isCarrying() ? plane.running() : earlier.get();
   }
 
-  /** Each task listens on the same loopback network. */
+  /**
+   * Returns options that allocate an address to every task, because all tasks listen on the same
+   * loopback network.
+   */
   @Override
   public AllocatorOptions allocation() {
     return AllocatorOptions.DEFAULT.withAddressForEveryTask(true);
@@ -99,7 +111,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     return NetworkSurroundings.NONE.withCarried(AddressPlan.overlays(state));
   }
 
-  /** Begins with the first leadership of {@code manager}. */
+  /** Arranges for the data plane to start when {@code manager} first becomes leader. */
   @Override
   public void follow(Manager manager) {
     manager
@@ -118,7 +130,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
             });
   }
 
-  /** Kept by the plane that begins with the swarm. */
+  /**
+   * Leases a block of loopback addresses for a new swarm. The data plane keeps this lease when it
+   * starts.
+   */
   @Override
   public AddressPlan plan() {
     CompletableFuture<AddressPlan> taken = new CompletableFuture<>();
@@ -151,7 +166,7 @@ public final class LeaderNetwork extends UserSpaceNetwork {
               + " start the node with it (--runtime docker --data-plane kernel)");
     }
     if (ingress == null || !isLoopback(ingress)) {
-      loop.schedule(RETRY, this::proceed); // a new swarm is about to make it
+      loop.schedule(RETRY, this::proceed); // A new swarm has not created its ingress network yet.
       return;
     }
     try {
@@ -182,7 +197,11 @@ public final class LeaderNetwork extends UserSpaceNetwork {
         : here;
   }
 
-  /** The end of connections from other machines is not seen here: all have their time. */
+  /**
+   * Returns a future that completes when the data planes of other machines must have drained a
+   * task's connections. This process cannot observe those connections, so it always waits for the
+   * full drain period.
+   */
   private CompletableFuture<@Nullable Void> drainedElsewhere(View view, Task task) {
     CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
     loop.schedule(
@@ -213,7 +232,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     return new CarriedElsewhere();
   }
 
-  /** Another process of this machine carries the traffic, or none does. */
+  /**
+   * The network access that is used while this process runs no data plane. Another process on this
+   * machine may be carrying the traffic.
+   */
   private final class CarriedElsewhere implements NetworkAccess {
     @Override
     public CompletionStage<@Nullable Void> inForce(long revision) {
@@ -233,7 +255,10 @@ public final class LeaderNetwork extends UserSpaceNetwork {
     }
   }
 
-  /** The published ports of nodes that are processes, on a machine without addresses for them. */
+  /**
+   * Returns a problem for each published port that cannot be opened because this machine has no
+   * separate loopback addresses for its node processes.
+   */
   private static List<PortProblem> withoutAddresses(View view) {
     return EndpointTable.of(view).frontends().stream()
         .filter(place -> place.address() == null)

@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The owner of a machine's user-space data plane and of the loopback addresses leased for it. One
- * thread at a time uses it; any may call {@link #running}.
+ * Owns a machine's user-space data plane and the loopback addresses that are leased for it. Only
+ * {@link #running} is thread-safe. The other methods must be called by one thread at a time.
  */
 public final class MachinePlane implements AutoCloseable {
   private final String name;
@@ -30,10 +30,10 @@ public final class MachinePlane implements AutoCloseable {
   private volatile @Nullable UserSpacePlane plane;
 
   /**
-   * Carries nothing before it is started.
+   * Creates the owner without starting the data plane.
    *
-   * @param name of the plane's threads
-   * @param localhost whether published ports are open on 127.0.0.1, too
+   * @param name the name used for the data plane's threads
+   * @param localhost whether published ports are also opened on 127.0.0.1
    */
   public MachinePlane(String name, Time time, boolean localhost, Neighbours neighbours) {
     this.name = name;
@@ -42,7 +42,10 @@ public final class MachinePlane implements AutoCloseable {
     this.neighbours = neighbours;
   }
 
-  /** Leases a block of addresses, unless it has one; see {@link AddressPlan#lease}. */
+  /**
+   * Leases a block of loopback addresses unless a block is already leased, and returns its address
+   * plan. See {@link AddressPlan#lease}.
+   */
   public AddressPlan lease(String swarm, @Nullable Network ingress) {
     if (!leased.isLeased()) {
       leased = AddressPlan.lease(swarm, time, ingress);
@@ -50,12 +53,15 @@ public final class MachinePlane implements AutoCloseable {
     return leased;
   }
 
-  /** Starts the plane on the leased addresses. */
+  /** Starts the data plane on the addresses that {@link #lease} has leased. */
   public void start(Supplier<View> views, ChangeFeed feed) {
     start(views, feed, leased::holds, null, new Discovery(views, leased::holds), null);
   }
 
-  /** Starts the plane on addresses that the caller holds; see {@link MachineAddresses}. */
+  /**
+   * Starts the data plane on addresses that the caller has leased. See {@link MachineAddresses} for
+   * {@code held} and {@code ports}.
+   */
   void start(
       Supplier<View> views,
       ChangeFeed feed,
@@ -67,7 +73,7 @@ public final class MachinePlane implements AutoCloseable {
     plane = UserSpacePlane.following(views, feed, name, time, machine, discovery, relays);
   }
 
-  /** The plane; null before the start. */
+  /** Returns the data plane, or null if it has not been started. */
   public @Nullable UserSpacePlane running() {
     return plane;
   }

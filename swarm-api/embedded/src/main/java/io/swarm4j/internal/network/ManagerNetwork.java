@@ -7,28 +7,44 @@ import io.swarm4j.network.dataplane.AddressPlan;
 import io.swarm4j.store.State;
 import java.time.Duration;
 
-/** The data plane as a manager uses it: to allocate for it, and to hold back stops. Thread-safe. */
+/**
+ * A manager's interface to the data plane. The manager uses it to configure address allocation, and
+ * to delay stopping a task until the task no longer receives traffic. Implementations are
+ * thread-safe.
+ */
 public interface ManagerNetwork extends NetworkAccess, AutoCloseable {
-  /** How long another process takes at most to follow what is committed here. */
+  /**
+   * The assumed maximum time that a data plane in another process needs to apply a committed
+   * change.
+   */
   Duration FOLLOWED_AFTER = Duration.ofMillis(250);
 
-  /** How long the leader gathers changes after it has sent some, for each node that it sent to. */
+  /**
+   * The time per recipient node for which the leader batches further network changes after it has
+   * sent an update.
+   */
   Duration PAUSE_PER_NODE = Duration.ofNanos(200_000);
 
-  /** How much later the last of many nodes may follow: a pause, and as much for the sending. */
+  /**
+   * Returns the additional time after which the last node of a large swarm is assumed to have
+   * received a change. It covers one batching pause and the same time again for sending.
+   */
   static Duration fanOut(State state) {
     return PAUSE_PER_NODE.multipliedBy(2L * state.nodes().size());
   }
 
-  /** What the swarm's allocator has to know of it. */
+  /** Returns the address allocator's options that this data plane requires. */
   AllocatorOptions allocation();
 
-  /** The addresses that a new swarm shall use. */
+  /** Returns the address ranges that a new swarm should use. */
   default AddressPlan plan() {
     return AddressPlan.none();
   }
 
-  /** Takes notice of {@code manager}, whose process this is; before it is opened. */
+  /**
+   * Connects the data plane to the manager in this process. Must be called before the manager is
+   * opened.
+   */
   default void follow(Manager manager) {}
 
   @Override

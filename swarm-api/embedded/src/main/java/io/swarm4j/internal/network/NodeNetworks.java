@@ -25,9 +25,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data planes that come with the runtimes of this process's nodes. A task is stopped once all
- * of them have taken its endpoint out, or the time for that is over, and its connections have had
- * theirs to end.
+ * Coordinates the data planes that the runtimes of this process's nodes provide, such as the
+ * kernel's data plane.
+ *
+ * <p>A task may be stopped once all these data planes have removed its endpoint and its drain
+ * period has passed. The wait for the data planes has a timeout, so that an unresponsive node
+ * cannot block the stop.
+ *
+ * <p>The class keeps the data plane of each node in a concurrent map, and is thread-safe. Its
+ * timers run on the given event loop.
  */
 public final class NodeNetworks implements ManagerNetwork {
   private static final Duration WITHDRAWAL_LEASE = Duration.ofSeconds(5);
@@ -40,10 +46,11 @@ public final class NodeNetworks implements ManagerNetwork {
   private volatile NetworkSurroundings surroundings = NetworkSurroundings.NONE;
 
   /**
-   * Of no node yet.
+   * Creates an instance without any data planes.
    *
-   * @param views gives the state that the data planes follow
-   * @param lag how much later the data planes of other processes follow; zero if there are none
+   * @param views supplies the state that the data planes follow
+   * @param lag the additional time that data planes in other processes need to apply a change; zero
+   *     if there are no other processes
    */
   public NodeNetworks(Loop loop, Supplier<View> views, Duration lag) {
     this.loop = loop;
@@ -56,7 +63,10 @@ public final class NodeNetworks implements ManagerNetwork {
     byNode.put(node, network);
   }
 
-  /** What networks have to fit into at some data planes. Blocks. */
+  /**
+   * Returns the constraints that the given data planes place on networks. Blocks while it reads the
+   * routing tables of their hosts.
+   */
   static NetworkSurroundings around(List<NodeNetwork> planes) {
     return new NetworkSurroundings(
         planes.stream().flatMap(plane -> plane.hostRoutes().stream()).distinct().toList(),
@@ -64,7 +74,10 @@ public final class NodeNetworks implements ManagerNetwork {
         List.of());
   }
 
-  /** Reads the routes of the hosts of the current nodes. Blocks. */
+  /**
+   * Reads the routing tables of the registered nodes' hosts, so that new networks avoid those
+   * routes. Blocks, and returns this instance.
+   */
   public NodeNetworks survey() {
     surroundings = around(List.copyOf(byNode.values()));
     return this;
@@ -82,7 +95,10 @@ public final class NodeNetworks implements ManagerNetwork {
         .withForeignRoutes(surroundings.foreignRoutes());
   }
 
-  /** Waits no longer for the data plane of a node. */
+  /**
+   * Unregisters the data plane of a node, so that changes no longer wait for that node to apply
+   * them.
+   */
   public void forget(String node) {
     byNode.remove(node);
   }
@@ -96,7 +112,9 @@ public final class NodeNetworks implements ManagerNetwork {
     return byNode.isEmpty();
   }
 
-  /** Completes once a revision is in force on all nodes, or the time for that is over. */
+  /**
+   * Returns a stage that completes once all nodes have applied the revision, or after a timeout.
+   */
   @Override
   public CompletionStage<@Nullable Void> inForce(long revision) {
     Collection<NodeNetwork> all = byNode.values();
@@ -112,7 +130,10 @@ public final class NodeNetworks implements ManagerNetwork {
     return done;
   }
 
-  /** One diagnosis per node, by name; a node that does not answer in time says so. */
+  /**
+   * Returns one diagnosis for each node, ordered by node name. If a node does not respond in time,
+   * its diagnosis reports the timeout.
+   */
   @Override
   public CompletionStage<List<Diagnosis>> diagnose(boolean repair) {
     long intended = views.get().revision();

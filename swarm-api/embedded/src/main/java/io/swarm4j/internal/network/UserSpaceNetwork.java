@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A data plane in user space that this process may or may not run at the moment. Thread-safe. */
+/**
+ * The base class for networks that delegate to a user-space data plane while this process runs one,
+ * and to a fallback otherwise. This class is thread-safe.
+ */
 public abstract class UserSpaceNetwork implements ManagerNetwork {
   final String name;
 
@@ -19,10 +22,12 @@ public abstract class UserSpaceNetwork implements ManagerNetwork {
     this.name = name;
   }
 
-  /** The plane that this process runs; null if it runs none. */
+  /**
+   * Returns the user-space data plane that this process currently runs, or null if it runs none.
+   */
   abstract @Nullable UserSpacePlane carrying();
 
-  /** What answers while this process runs none. */
+  /** Returns the fallback that handles calls while this process runs no user-space data plane. */
   abstract NetworkAccess otherwise();
 
   @Override

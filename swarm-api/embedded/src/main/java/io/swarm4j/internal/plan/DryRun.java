@@ -54,17 +54,31 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A dry run of a change: applies it to a copy of the state, and runs the managers' reconcilers and
- * {@link IdealNodes} on that in virtual time. For one thread and one change.
+ * Predicts the effect of a change without applying it to the swarm.
+ *
+ * <p>The change is applied to a private copy of the state, on which the managers' real reconcilers
+ * and {@link IdealNodes} then run in virtual time. The prediction thus follows the production
+ * logic, but assumes that every task starts immediately and never fails.
+ *
+ * <p>An instance is used for a single change, by a single thread.
  */
 public final class DryRun implements AutoCloseable {
-  /** No roll-out that a user waits for takes longer. */
+  /**
+   * The maximum virtual time that a dry run simulates. No update that a user would wait for takes
+   * longer.
+   */
   private static final Duration HORIZON = Duration.ofDays(7);
 
-  /** Shorter than all that a plan waits for. */
+  /**
+   * The margin by which the simulation pauses before a drain's deadline. It is shorter than any
+   * delay that a plan waits for.
+   */
   private static final Duration MOMENT = Duration.ofMillis(10);
 
-  /** How long what a node's tasks leave behind may take to settle. */
+  /**
+   * The maximum virtual time to wait for replacement tasks to start after all tasks have left a
+   * node.
+   */
   private static final Duration AFTERMATH = Duration.ofHours(1);
 
   private final View start;
@@ -77,7 +91,7 @@ public final class DryRun implements AutoCloseable {
   private final Instant begin;
   private boolean begun;
 
-  /** What happens to one service. */
+  /** The task starts and stops that the dry run has recorded for one service. */
   private static final class Course {
     private final List<Step> steps = new ArrayList<>();
     private int running;
@@ -97,7 +111,8 @@ public final class DryRun implements AutoCloseable {
     store = new Store(loop, MemoryLog.startingAt(Confinement.whole(start)));
     List<Reconciler> components =
         new ArrayList<>(Components.of(EmbeddedNetwork.allocation(options), options.placement()));
-    components.removeIf(Receipts.class::isInstance); // it would read them all, and plan nothing
+    // This reconciler would load all transaction receipts, and has no effect on a plan.
+    components.removeIf(Receipts.class::isInstance);
     components.add(new IdealNodes());
     control = new ControlLoop(store, loop, time.newChance(), components);
     store.onCommit(this::note);
@@ -105,7 +120,7 @@ public final class DryRun implements AutoCloseable {
     begin = time.now();
   }
 
-  /** Carries a change out and waits until it is stored. */
+  /** Applies a change to the copy of the state, and waits until it is committed. */
   private <T> T submit(Function<Transaction, T> change) {
     return new Waiting(time)
         .join(
@@ -118,10 +133,10 @@ public final class DryRun implements AutoCloseable {
   }
 
   /**
-   * Plans one change of a service.
+   * Predicts the effect of creating or changing a service.
    *
-   * @param change stores a spec, and returns the service as stored
-   * @throws RuntimeException what the change is refused with
+   * @param change stores a spec and returns the stored service
+   * @throws RuntimeException if {@code change} rejects the spec
    */
   public ServicePlan plan(BiFunction<Transaction, Ids, Service> change) {
     Service stored = submit(tx -> change.apply(tx.in(start.confinedTo()), control.ids()));
@@ -130,11 +145,11 @@ public final class DryRun implements AutoCloseable {
   }
 
   /**
-   * Plans one change of a node.
+   * Predicts which tasks would move if a node were changed.
    *
-   * @param before the node as it is
-   * @param change stores a spec, and returns the node as stored
-   * @throws RuntimeException what the change is refused with
+   * @param before the node before the change
+   * @param change stores a spec and returns the stored node
+   * @throws RuntimeException if {@code change} rejects the spec
    */
   public MovePlan plan(Node before, Function<Transaction, Node> change) {
     Node after = submit(change);
@@ -150,7 +165,8 @@ public final class DryRun implements AutoCloseable {
         inTime
             ? List.of()
             : leavingTasks().from(node(before.id())).stream()
-                .filter(task -> task.stage() != Stage.ENDING) // a drain without time ends all
+                // A drain with a zero timeout has already told all tasks to stop.
+                .filter(task -> task.stage() != Stage.ENDING)
                 .toList();
     time.runUntil(() -> isLeft(before.id()), HORIZON);
     time.runUntil(this::isSettled, AFTERMATH);
@@ -164,7 +180,11 @@ public final class DryRun implements AutoCloseable {
         waiting.isEmpty() ? "" : remark(waiting.size(), drain != null, limit));
   }
 
-  /** Without a drain each task has a time of its own, which begins when it is its turn to move. */
+  /**
+   * Returns the remark about tasks that cannot leave a node. Without a drain, each task has its own
+   * timeout that starts when it is due to move, so the limit is only a lower bound for several
+   * tasks.
+   */
   private static String remark(int tasks, boolean drained, Duration limit) {
     return (tasks == 1 ? "one task cannot" : tasks + " tasks cannot")
         + " leave and would be stopped after "
@@ -213,7 +233,10 @@ public final class DryRun implements AutoCloseable {
     return moves;
   }
 
-  /** What is there, as if it had been for a moment: nothing that is planned fails. */
+  /**
+   * Returns a convergence evaluator for the simulated state. Running tasks count immediately,
+   * because tasks never fail in a dry run.
+   */
   private Convergences present() {
     return new Convergences(
         store.view().in(start.confinedTo()),

@@ -16,16 +16,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The agents of a dry run: those of reachable nodes carry out each assignment a moment later, and
- * never fail.
+ * Simulates the agents of a dry run. Every reachable node brings its tasks to their desired state
+ * after a minimal delay, and no task ever fails.
  */
 final class IdealNodes implements Reconciler {
-  /** Long enough to tell what came first, and short beside every delay. */
+  /**
+   * The simulated reaction time of a node. It is long enough to order the steps of a plan, and
+   * negligible compared with any configured delay.
+   */
   private static final Duration MOMENT = Duration.ofMillis(1);
 
   private final Set<TaskId> told = new LinkedHashSet<>();
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Initialized by begin, which is called first.
   private Control control;
 
   @Override

@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Converts the moves of a rebalancing into a plan. */
+/** Converts the task moves that a rebalancing would make into a {@link RebalancePlan}. */
 public final class RebalancePlanner {
   private RebalancePlanner() {}
 
@@ -60,7 +60,8 @@ public final class RebalancePlanner {
   }
 
   private static ServiceMoves service(Service service, List<Step> steps) {
-    steps.sort(Comparator.comparing(Step::slot)); // stable
+    // The sort is stable, so each start stays before its stop.
+    steps.sort(Comparator.comparing(Step::slot));
     ServiceSpec spec = service.spec();
     int wanted = spec.mode() instanceof ServiceMode.Replicated mode ? mode.replicas() : 0;
     int missing =

@@ -19,12 +19,24 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** One call of a controller for one record, and the commit of what it writes. Thread-safe. */
+/**
+ * One invocation of a user's controller for one record, followed by the commit of the controller's
+ * writes.
+ *
+ * <p>The controller runs on a thread that may block, and only fills a {@link Draft}. The commit
+ * checks that the manager is still the leader and that nothing the controller read has changed. A
+ * slow controller therefore never blocks the control loop, but its writes may be discarded.
+ *
+ * <p>This class is thread-safe.
+ */
 public final class ControllerCall {
   private static final ThreadLocal<@Nullable ControllerCall> CURRENT = new ThreadLocal<>();
   private static final Duration PAUSE = Duration.ofMillis(100);
 
-  /** Under virtual time, calls that wait for the swarm share one stack. */
+  /**
+   * The maximum nesting of controller calls under virtual time. There, a call that waits for the
+   * swarm runs other calls on the same stack.
+   */
   private static final int MAX_NESTED = 32;
 
   private final Host user;
@@ -33,8 +45,9 @@ public final class ControllerCall {
   private final long seed;
 
   /**
-   * Under virtual time everything else runs on the thread of a controller that waits for the swarm;
-   * a loop of its own tells the call apart from that.
+   * The call's own event loop under virtual time, or null under real time. While a controller waits
+   * under virtual time, unrelated code runs on its thread, and this loop distinguishes the
+   * controller from that code.
    */
   private final @Nullable Loop virtual;
 
@@ -56,7 +69,7 @@ public final class ControllerCall {
   }
 
   /**
-   * Refuses a write that a controller makes past its transaction.
+   * Rejects a write that a controller makes outside its transaction.
    *
    * @throws ConflictException if the caller is a controller
    */
@@ -72,10 +85,11 @@ public final class ControllerCall {
   }
 
   /**
-   * Calls the controller on a thread that may block.
+   * Starts the controller on a thread that may block, and then commits its writes.
    *
-   * @param fence asked within the commit
-   * @return completes with the delay after which the next call is due; null if none is
+   * @param fence evaluated within the commit; the writes are discarded if it returns false
+   * @return a stage with the delay after which the controller must be called again, or with null if
+   *     no further call is needed
    */
   CompletionStage<@Nullable Duration> start(Controller controller, BooleanSupplier fence) {
     Executor executor = virtual == null ? user.watches().callbacks() : virtual;
@@ -100,7 +114,7 @@ public final class ControllerCall {
     } catch (Throwable failure) {
       result.completeExceptionally(failure);
       if (virtual != null && failure instanceof AssertionError broken) {
-        throw broken; // a failed assertion or invariant ends the test
+        throw broken; // A failed assertion must fail the test.
       }
     }
   }
@@ -129,7 +143,8 @@ public final class ControllerCall {
             pins ->
                 tx -> {
                   if (!fence.getAsBoolean()) {
-                    return Optional.of(PAUSE); // until this term is seen to be over
+                    // Retry after a pause, until the loss of leadership has been detected.
+                    return Optional.of(PAUSE);
                   }
                   StoreTransaction whole = (StoreTransaction) Confinement.whole(tx);
                   int start = whole.size();
@@ -157,17 +172,26 @@ public final class ControllerCall {
         : Effect.OBJECTS;
   }
 
-  /** What it has changed, once it has succeeded. */
+  /**
+   * Returns the kind of objects that the call changed. The value is valid once the call has
+   * succeeded.
+   */
   Effect effect() {
     return effect;
   }
 
-  /** The revision of its writes, known before they are committed; 0 without any. */
+  /**
+   * Returns the revision of the call's writes, or 0 if it wrote nothing. The revision is available
+   * before the writes are committed.
+   */
   long revision() {
     return revision;
   }
 
-  /** Whether it may have taken its snapshot. */
+  /**
+   * Returns whether the call has started, and may therefore already have taken its snapshot of the
+   * state.
+   */
   boolean hasBegun() {
     return begun;
   }
@@ -179,7 +203,8 @@ public final class ControllerCall {
 
   private synchronized void leave() {
     if (thread != null) {
-      Thread.interrupted(); // it was meant for this call, not for the thread's next one
+      // Clear a pending interrupt, so that it does not affect the thread's next task.
+      Thread.interrupted();
     }
     thread = null;
   }
@@ -191,7 +216,10 @@ public final class ControllerCall {
     }
   }
 
-  /** Shows in a log where the call is now. */
+  /**
+   * Returns a throwable with the current stack trace of the controller's thread, for logging a slow
+   * call.
+   */
   synchronized Throwable where() {
     Throwable where = new Throwable("the controller is here");
     where.setStackTrace(thread == null ? new StackTraceElement[0] : thread.getStackTrace());

@@ -3,32 +3,44 @@ package io.swarm4j.internal.records;
 import java.time.Duration;
 
 /**
- * Notices that a controller keeps causing its own calls for one record, and says how long it has to
- * pause. Not thread-safe.
+ * Detects a feedback loop in which a controller's writes keep triggering further calls for the same
+ * record, and computes how long to pause the controller. This class is not thread-safe.
  *
- * <p>A call continues such a loop if it changes a service or another object that the swarm acts on,
- * or if it changes records although only its own writes have caused it. A call that the
- * controller's timer has caused never does.
+ * <p>A call counts towards the loop if it changes a service or another object that the swarm acts
+ * on. A call that changes only records counts if the controller's own writes were its only trigger.
+ * A call triggered by the controller's timer never counts.
  */
 final class ControllerFeedback {
-  /** A loop is over when no call has continued it for this long after its pause. */
+  /**
+   * A feedback loop is considered over if no call has continued it for this long after the last
+   * pause.
+   */
   static final Duration CALM = Duration.ofMinutes(1);
 
   private static final int MAX_CALLS = 20;
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration MAX_PAUSE = Duration.ofMinutes(1);
 
-  /** Such a loop starts no tasks, and may be a long piece of work in small steps. */
+  /**
+   * The maximum pause for a feedback loop that writes only records. The limit is low because such a
+   * loop starts no tasks, and may be legitimate work done in small steps.
+   */
   private static final Duration MAX_PAUSE_FOR_RECORDS = Duration.ofSeconds(1);
 
-  /** Why a controller is called; of several, the last one here counts. */
+  /**
+   * The trigger of a controller call. If several triggers apply, the constant that is declared last
+   * takes precedence.
+   */
   enum Cause {
     ITSELF,
     OTHER_CHANGE,
     TIMER
   }
 
-  /** What a call has changed. */
+  /**
+   * The kind of objects that a controller call changed: nothing, only records, or other objects
+   * such as services.
+   */
   enum Effect {
     NONE,
     RECORDS,
@@ -38,7 +50,7 @@ final class ControllerFeedback {
   private int calls;
   private Duration pause = Duration.ZERO;
 
-  /** Takes note of a call; whether it continues a loop. */
+  /** Records a finished controller call, and returns whether the call continues a feedback loop. */
   boolean continues(Cause cause, Effect effect) {
     if (cause == Cause.TIMER
         || effect == Effect.NONE
@@ -53,7 +65,10 @@ final class ControllerFeedback {
     return true;
   }
 
-  /** Zero unless the loop has lasted too long. */
+  /**
+   * Returns how long to pause before the next controller call. The pause is zero until the feedback
+   * loop has reached {@link #MAX_CALLS} calls.
+   */
   Duration pause() {
     return pause;
   }

@@ -15,9 +15,16 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a controller whenever the manager of this process leads. Thread-safe. */
+/**
+ * Runs a user's controller whenever the manager in this process is the leader. This class is
+ * thread-safe.
+ */
 public final class ControllerHost implements Controller.Registration {
-  /** Managers come and go behind a host, so it is asked; the fence does not depend on this. */
+  /**
+   * The interval for checking the leadership. Polling is needed because the manager behind a host
+   * can be replaced. Safety does not depend on the interval, because each commit checks the
+   * leadership itself.
+   */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final RecordsApi<?> records;
@@ -55,7 +62,7 @@ public final class ControllerHost implements Controller.Registration {
       ScopeId scope = records.host().scopeId();
       View view = state.known();
       if (scope != null && view.revision() > since && view.scope(scope) == null) {
-        close(); // its scope is gone for good
+        close(); // The controller's scope has been deleted.
         return;
       }
       Manager leader = state.isLeading() && state.isLed() ? state.manager() : null;

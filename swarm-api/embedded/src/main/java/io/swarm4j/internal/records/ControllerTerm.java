@@ -32,8 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A controller during one leadership of one manager: decides when it is called for which record. On
- * the loop of the watches, unless a method says otherwise.
+ * Schedules the calls of a user's controller during one leadership term of one manager.
+ *
+ * <p>The term watches the state, and calls the controller for a record whenever the record or an
+ * object that it owns changes. Each record has at most one call in progress, and changes during
+ * that call are coalesced into a single further call. Failed calls are retried with exponential
+ * backoff. None of this state is persisted, so a new term begins by calling the controller for
+ * every record.
+ *
+ * <p>The state is confined to the watch loop, except where a method says otherwise.
  */
 final class ControllerTerm {
   private static final Logger LOG = LoggerFactory.getLogger(ControllerTerm.class);
@@ -81,27 +88,37 @@ final class ControllerTerm {
     return term;
   }
 
-  /** Whether this is the current leadership of that manager. Any thread. */
+  /**
+   * Returns whether this term is the current leadership term of the given manager. May be called on
+   * any thread.
+   */
   boolean isOf(@Nullable Manager manager) {
     return leader.equals(manager) && leadership != 0 && leader.leadership() == leadership;
   }
 
   /**
-   * The fence, for use in a request. It holds only on the loop of the manager that leads in this
-   * term, so a request that is forwarded, or that another leader runs, writes nothing.
+   * Returns whether a request of the controller may commit its writes. This is true only on the
+   * event loop of this term's leader, so a request that is forwarded or run by another leader
+   * writes nothing.
    */
   private boolean mayWrite() {
     return !ended && leader.loop().isCurrent() && isOf(leader);
   }
 
-  /** Any thread. */
+  /**
+   * Stops watching the state and interrupts all running controller calls. May be called on any
+   * thread.
+   */
   void end() {
     ended = true;
     Closeables.quietly(watch);
     calls.forEach(ControllerCall::cancel);
   }
 
-  /** Any thread. */
+  /**
+   * Returns the current problem of each record whose controller call fails, is slow or is
+   * throttled, keyed by record name. May be called on any thread.
+   */
   SortedMap<String, String> problems() {
     return new TreeMap<>(problems);
   }
@@ -136,7 +153,7 @@ final class ControllerTerm {
     return items.computeIfAbsent(name, Item::new);
   }
 
-  /** A record that is being reconciled, or waits for a timer. */
+  /** The scheduling state of one record that is being reconciled or is waiting for a timer. */
   private final class Item {
     private final String name;
     private @Nullable ControllerCall call;
@@ -153,7 +170,10 @@ final class ControllerTerm {
       this.name = name;
     }
 
-    /** A record that another writer has changed is news, and ends a loop. */
+    /**
+     * Schedules a controller call after this record or an object that it owns has changed. A record
+     * change by another writer is new input, so it resets the detection of feedback loops.
+     */
     void changed(long revision, boolean ofRecord) {
       boolean own = revision == ownRevision || (call != null && revision == call.revision());
       if (ofRecord && !own) {
@@ -169,7 +189,7 @@ final class ControllerTerm {
         return;
       }
       if (call != null) {
-        due |= call.hasBegun(); // one that has not will see the change
+        due |= call.hasBegun(); // A call that has not started yet will see the change anyway.
         return;
       }
       if (ended || !isOf(leader)) {
@@ -234,7 +254,9 @@ final class ControllerTerm {
       }
       boolean loops = feedback.continues(why, effect);
       if (loops
-          || calm == null) { // also keeps this item until its writes have come back as changes
+          // The timer also keeps this item alive until the watch has delivered the call's own
+          // writes.
+          || calm == null) {
         Objects.requireNonNullElse(calm, Timer.NONE).cancel();
         calm =
             loop.schedule(

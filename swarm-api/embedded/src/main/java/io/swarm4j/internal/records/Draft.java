@@ -28,15 +28,24 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a transaction: what the user's function has read from a snapshot, and the writes
- * that it asks for. One thread fills it; after {@link #end} it does not change, and can be applied
- * any number of times.
+ * One attempt of a user's transaction, consisting of the reads that the user's function made on a
+ * snapshot and the writes that it requested.
+ *
+ * <p>Each read is recorded as a {@link Premise}, and each write as a {@link Step}. {@link #applyTo}
+ * later runs the steps only if nothing that was read has changed. The function thus needs no locks,
+ * but must run again after a conflict.
+ *
+ * <p>A single thread fills the draft. After {@link #end}, the draft no longer changes and can be
+ * applied any number of times.
  */
 final class Draft {
   private static final int MAX_WRITES = 1_000;
   private static final int MAX_BYTES = 1 << 20;
 
-  /** One write, on the whole state. */
+  /**
+   * A deferred write, which runs in the committing transaction and is not yet confined to the scope
+   * that it writes to.
+   */
   interface Step {
     void run(Transaction tx, Ids ids, ImagePins pins);
   }
@@ -58,9 +67,10 @@ final class Draft {
   private volatile boolean ended;
 
   /**
-   * Begins on the newest state that is known here.
+   * Starts a draft on a snapshot of the newest state that this process has.
    *
-   * @param seed of the ids of new objects, so that a read shows the ids that the commit gives
+   * @param seed the seed for the ids of new objects, so that reads within the transaction see the
+   *     ids that the commit assigns
    */
   Draft(Host host, RequestContext context, long seed) {
     this.host = host;
@@ -68,10 +78,13 @@ final class Draft {
     this.now = host.now();
     this.context = context;
     this.seed = seed;
-    writesIn(host.scope()); // the receipt
+    writesIn(host.scope()); // The commit stores its receipt in the caller's scope.
   }
 
-  /** The host through which a user's transactions go: a tenant's own, or else the whole one. */
+  /**
+   * Returns the host that runs a user's transactions. A tenant uses its own confined host, and the
+   * operator uses the root host.
+   */
   static Host hostFor(Host user) {
     return user.isTenant() ? user : user.whole();
   }
@@ -89,7 +102,10 @@ final class Draft {
     return now;
   }
 
-  /** Notes a read, and returns the state to read from: the snapshot with the writes so far. */
+  /**
+   * Records a read for validation at commit time, and returns the state to read from. That state is
+   * the snapshot with the draft's earlier writes applied.
+   */
   State read(Premise.Key key) {
     requireOpen();
     content.seal(key.toString());
@@ -104,9 +120,9 @@ final class Draft {
   }
 
   /**
-   * Notes a write.
+   * Records a write, and rejects it if the transaction would exceed its limits.
    *
-   * @param size bytes of the value that it carries
+   * @param size the size of the written value in bytes
    */
   void write(Premise.Key target, int size, Step step) {
     Check.of("transaction")
@@ -122,14 +138,17 @@ final class Draft {
     bytes += size;
   }
 
-  /** Notes a step that belongs to an earlier write. */
+  /**
+   * Records a step without counting it against the transaction's limits. Callers use this for a
+   * step that supplements an earlier write.
+   */
   void amend(Premise.Key target, Step step) {
     requireOpen();
     content.add(target.toString());
     targets.add(target);
     writesIn(target.scope());
     steps.add(step);
-    String named = Actor.current(); // the function may act for somebody
+    String named = Actor.current(); // The user's function may act on behalf of another caller.
     context = named.isEmpty() ? context : context.as(named);
   }
 
@@ -139,7 +158,7 @@ final class Draft {
     }
   }
 
-  /** Has the registry asked for the digest of an image before the commit. */
+  /** Requests that the image tag of a spec be resolved to a digest before the commit. */
   void resolve(ServiceSpec spec) {
     unresolved.add(spec);
   }
@@ -168,16 +187,20 @@ final class Draft {
     }
   }
 
-  /** Resolves images, and hands the request that their digests lead to to the leader. */
+  /**
+   * Resolves the draft's image tags, builds the request from the digests, and submits the request
+   * to the leader.
+   */
   <T> CompletionStage<T> submit(Function<ImagePins, Function<Transaction, T>> request) {
     ImageResolver registry = unresolved.isEmpty() ? ImageResolver.NONE : host.registry();
     return ImagePins.ask(registry, unresolved, pins -> host.submit(context, request.apply(pins)));
   }
 
   /**
-   * Carries out the writes, unless something that was read has changed.
+   * Applies the draft's writes to a transaction, unless an object that the draft read has changed.
    *
-   * @return what that rests on, also where a write has changed nothing; null if it is not done
+   * @return the versions of all objects that were read or targeted by a write, even by a write that
+   *     changed nothing; null if a read is stale and nothing was applied
    */
   @Nullable List<Premise> applyTo(Transaction tx, ImagePins pins) {
     if (!Premise.hold(reads.values(), tx)) {
@@ -194,13 +217,19 @@ final class Draft {
     return premises;
   }
 
-  /** Whether a step runs for a read, and not for the commit. */
-  @SuppressWarnings("ReferenceEquality") // this very transaction
+  /**
+   * Returns whether {@code tx} is the draft's private copy of the state, on which steps run to
+   * serve reads, rather than the committing transaction.
+   */
+  @SuppressWarnings("ReferenceEquality") // Identity is intended.
   boolean isPreview(Transaction tx) {
     return preview != null && Confinement.whole(tx) == preview.copy;
   }
 
-  /** The writes on a private copy of the snapshot, made only when a read needs them. */
+  /**
+   * A private copy of the snapshot with the draft's writes applied. It is created only when a read
+   * follows a write.
+   */
   private final class Preview {
     private final StoreTransaction copy =
         new StoreTransaction(Confinement.whole(snapshot), now, Integer.MAX_VALUE);

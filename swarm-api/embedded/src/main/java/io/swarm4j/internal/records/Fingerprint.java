@@ -10,8 +10,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash of a request's content: of its calls up to and including the first read. What follows a
- * read depends on the state, and so may differ when the same request is repeated.
+ * A hash of a transaction's operations up to and including its first read. It detects the reuse of
+ * a request id for a different transaction. Later operations are excluded, because they depend on
+ * the state and may differ when the same request is repeated.
  */
 final class Fingerprint {
   private static final RecordCodec CODEC = RecordCodec.create();
@@ -32,7 +33,10 @@ final class Fingerprint {
     add(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Adds a value as it would be stored, and returns how many bytes that takes. */
+  /**
+   * Adds the stored encoding of a value to the hash, and returns the size of that encoding in
+   * bytes.
+   */
   <T> int add(Class<T> type, T value) {
     byte[] encoded = CODEC.encode(type, value);
     add(encoded);
@@ -46,7 +50,10 @@ final class Fingerprint {
     }
   }
 
-  /** Adds the last part that counts, unless it is sealed already, and returns the hash. */
+  /**
+   * Adds a final part, finishes the hash and returns it. If the hash is already finished, returns
+   * it unchanged.
+   */
   Payload seal(String last) {
     if (sealed == null) {
       add(last);

@@ -26,18 +26,24 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Removes what a removed record has owned. Records, services and scopes go in the request that
- * removes it; networks, secrets and configs wait until no service uses them, a removed one whose
- * tasks still end included.
+ * Removes the objects that a record owns when the record is removed.
+ *
+ * <p>Owned records, services and scopes are removed in the same request as their owner. Owned
+ * networks, secrets and configs are deleted once no service uses them, including removed services
+ * whose tasks are still stopping.
  */
 public final class Owners implements Reconciler {
-  /** By scope, the networks, secrets and configs whose owner is gone. */
+  /**
+   * The networks, secrets and configs whose owner has been removed and that await deletion, keyed
+   * by scope.
+   */
   private final Map<String, Set<Id>> waiting = new LinkedHashMap<>();
 
   /**
-   * Makes a record the owner of an object; of all its versions, if it is a secret or config.
+   * Makes a record the owner of an object. For a secret or config, the record becomes the owner of
+   * all versions.
    *
-   * @throws ConflictException if another record owns it
+   * @throws ConflictException if another record owns the object
    */
   static void adopt(Transaction tx, StoreObject object, StoredRecord owner, String named) {
     RecordId present = object.meta().owner();
@@ -75,7 +81,7 @@ public final class Owners implements Reconciler {
     return all;
   }
 
-  /** Removes a record, and all that it owns and that can go at once. */
+  /** Deletes a record, and recursively removes the records, services and scopes that it owns. */
   static void remove(Transaction any, RecordId record) {
     StoreTransaction tx = (StoreTransaction) Confinement.whole(any);
     Deque<RecordId> gone = new ArrayDeque<>(List.of(record));
@@ -109,7 +115,8 @@ public final class Owners implements Reconciler {
       StoreObject object = change.latest();
       RecordId owner = object.meta().owner();
       if (owner != null && change.after() != null) {
-        collect(tx, owner, scopes); // a follower may have adopted it while its owner was removed
+        // A follower may have set the owner concurrently with the owner's removal.
+        collect(tx, owner, scopes);
       }
       if (object instanceof StoredRecord record && change.after() == null) {
         collect(tx, record.id(), scopes);
@@ -120,7 +127,11 @@ public final class Owners implements Reconciler {
     scopes.forEach(scope -> deleteUnused(tx, scope));
   }
 
-  /** Also finds what a follower did not know of when it removed the record. */
+  /**
+   * Removes the objects that a deleted record still owns, and queues its networks, secrets and
+   * configs for deletion. This also catches objects that were unknown to the follower that removed
+   * the record.
+   */
   private void collect(Transaction tx, RecordId owner, Set<String> scopes) {
     if (tx.record(owner) != null || ((StoreTransaction) tx).ownedBy(owner).isEmpty()) {
       return;
@@ -146,7 +157,7 @@ public final class Owners implements Reconciler {
       StoreObject object = tx.object(id);
       RecordId owner = object == null ? null : object.meta().owner();
       if (owner == null || tx.record(owner) != null) {
-        continue; // it is gone, or a record has taken it over
+        continue; // The object has been deleted or has a new owner.
       }
       if (used.contains(id)) {
         waiting.computeIfAbsent(scope, key -> new LinkedHashSet<>()).add(id);

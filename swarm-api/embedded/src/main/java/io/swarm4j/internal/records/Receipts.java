@@ -20,14 +20,20 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deletes the receipts of transactions: when they are old, and when the swarm has too many. Then
- * the scope that has most loses its oldest, so that a busy tenant does not cost others theirs.
+ * Deletes expired and excess transaction receipts. A receipt is the record that a committed
+ * transaction stores under its request id, so that a retry is not applied twice.
+ *
+ * <p>If the swarm has too many receipts, the scope with the most receipts loses its oldest ones. A
+ * busy tenant therefore cannot evict the receipts of other tenants.
  */
 public final class Receipts implements Reconciler {
-  /** The kind of the receipts of users' request ids. */
+  /** The record kind of the receipts for transactions whose request id was supplied by the user. */
   static final String OF_REQUESTS = StoredRecord.RESERVED + "request";
 
-  /** The kind of the receipts of single writes, which only the call in progress needs. */
+  /**
+   * The record kind of the receipts for single writes with a generated request id. These receipts
+   * are needed only while the call is in progress.
+   */
   static final String OF_WRITES = StoredRecord.RESERVED + "write";
 
   private static final Map<String, Duration> KEPT =
@@ -39,7 +45,9 @@ public final class Receipts implements Reconciler {
 
   private final int most;
 
-  /** When each receipt expires, the oldest first. */
+  /**
+   * The expiry time of each receipt, grouped by scope and kind, and ordered from oldest to newest.
+   */
   private final Map<Queue, Map<RecordId, Instant>> queues = new LinkedHashMap<>();
 
   private int count;
@@ -85,7 +93,8 @@ public final class Receipts implements Reconciler {
     }
     if (count > most) {
       Queue longest = longest();
-      // As many as this turn has added at most, so they fit beside them.
+      // The excess is at most the number of receipts that this transaction added, so the deletions
+      // fit into the same transaction.
       while (count > most && queues.containsKey(longest)) {
         deleteOldest(longest, tx);
       }

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lists the records of a kind and then watches them; after a gap it reports the difference. Its
- * calls follow each other, on any thread.
+ * Reports all existing records of one kind to a listener, and then reports their changes. If the
+ * watch misses commits, it reports the differences from the current state. The listener is called
+ * sequentially, but not always on the same thread.
  */
 final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RecordWatch.class);
@@ -73,7 +74,9 @@ final class RecordWatch<T> implements ChangeFeed.Listener, AutoCloseable {
   public void lost(long revision) {
     View view = records.host().known();
     if (view.revision() == 0) {
-      follow(0); // this member has no manager now, which does not mean that the records are gone
+      // This node currently has no manager. Its empty state does not mean that the records were
+      // deleted.
+      follow(0);
     } else {
       resume(view);
     }

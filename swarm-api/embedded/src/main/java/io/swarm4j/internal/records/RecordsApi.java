@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link Records} on the host of their scope. */
+/** Implements {@link Records} for one kind of record in the scope of the given host. */
 public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements Records<T> {
   private static final int MAX_BYTES = 64 << 10;
   private static final int MAX_NAME_LENGTH = 255;
@@ -41,7 +41,10 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
         .orThrow();
   }
 
-  /** The implementation behind what a user hands to a swarm's host. */
+  /**
+   * Casts a {@link Records} instance that a user passed in to its implementation, and checks that
+   * the user's host may access its scope.
+   */
   static <T> RecordsApi<T> of(Host user, Records<T> records) {
     if (!(records instanceof RecordsApi<T> own)) {
       throw new IllegalArgumentException("not from Swarm.records: " + records);
@@ -52,7 +55,7 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     return own;
   }
 
-  /** Refuses what cannot be the name of a record, or a request id. */
+  /** Validates a record name or request id, and returns it unchanged. */
   static String checked(String type, String component, String name) {
     boolean fits = name != null && !name.isEmpty() && name.length() <= MAX_NAME_LENGTH;
     Check.of(type)
@@ -65,7 +68,10 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     return name;
   }
 
-  /** Half a surrogate pair has no encoding, so two such names would be stored as one. */
+  /**
+   * Returns whether a code point is a control character or an unpaired surrogate. An unpaired
+   * surrogate cannot be encoded, so two different names could be stored as the same name.
+   */
   private static boolean isUnprintable(int point) {
     return Character.isISOControl(point) || Character.getType(point) == Character.SURROGATE;
   }
@@ -119,7 +125,10 @@ public record RecordsApi<T>(Host host, String kind, Codec<T> codec) implements R
     }
   }
 
-  /** The messages of codecs quote the value, so only the failure's type and stack are kept. */
+  /**
+   * Returns the exception to throw when a codec fails. Only the type and stack trace of the failure
+   * are kept, because its message may contain the record's value.
+   */
   private SwarmException refusal(String name, String accepted, Exception failure) {
     String type = failure.getClass().getName();
     Fault fault =

@@ -23,9 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@code transact}. It runs the user's function on a snapshot, and again whenever the
- * commit finds that what it read has changed. The commit stores a receipt under the request id, so
- * it can be sent again when its answer is lost. Its steps follow each other, on any thread.
+ * Executes one call of {@code Swarm.transact} with optimistic concurrency control.
+ *
+ * <p>The user's function runs on a snapshot, outside the control loop, and runs again whenever the
+ * commit finds that something it read has changed. The commit stores a receipt under the request
+ * id, so it can safely be resent if its response is lost. Under heavy contention, the call fails
+ * when its deadline expires.
+ *
+ * <p>The steps of a call run sequentially, but not always on the same thread.
  */
 public final class TransactCall {
 
@@ -45,9 +50,10 @@ public final class TransactCall {
   private int conflicts;
 
   /**
-   * How a commit has ended.
+   * The result of a commit attempt.
    *
-   * @param revision of the receipt; 0 if the function has to run again
+   * @param revision the revision at which the transaction was committed, or 0 if a read was stale
+   *     and the user's function must run again
    */
   private record Outcome(long revision, List<Premise> premises) implements Premise.Stated {
     @Override
@@ -73,9 +79,10 @@ public final class TransactCall {
   }
 
   /**
-   * A user's request.
+   * Creates a call with a request id that the user supplied.
    *
-   * @param content null if the function's calls tell what the request is
+   * @param content a text that identifies the request's content, or null to derive the identity
+   *     from the operations that the function performs
    */
   public static TransactCall of(
       Host user, String requestId, @Nullable String content, Consumer<SwarmTransaction> work) {
@@ -83,12 +90,15 @@ public final class TransactCall {
     return new TransactCall(user, id, content, work);
   }
 
-  /** A request whose id only this call knows. */
+  /** Creates a call with a random request id, which is used only for this call's own retries. */
   public static TransactCall anonymous(Host user, Consumer<TransactionApi> work) {
     return new TransactCall(user, null, "", work);
   }
 
-  /** Begins on this thread; completes with the revision of the commit. */
+  /**
+   * Starts the transaction on the current thread, and returns a stage that completes with the
+   * revision of the commit.
+   */
   public CompletionStage<Long> start() {
     return host.forUsers(
         UpdateCall.send(
@@ -99,7 +109,10 @@ public final class TransactCall {
             }));
   }
 
-  /** Begins and waits; throws what the function has thrown as it is. */
+  /**
+   * Runs the transaction, waits for the commit, and returns its revision. An exception thrown by
+   * the user's function is rethrown unwrapped.
+   */
   public long join() {
     UpdateCall.refuseBlocking();
     try {
@@ -115,9 +128,10 @@ public final class TransactCall {
   }
 
   /**
-   * Runs the function.
+   * Runs the user's function on a new snapshot, and commits its writes.
    *
-   * @param current whether the known state has all that was confirmed before this call began
+   * @param current whether the local state is known to include every change that was confirmed
+   *     before this call began
    */
   private void attempt(boolean current) {
     Draft draft = new Draft(host, context, chance.nextLong());
@@ -154,7 +168,10 @@ public final class TransactCall {
     }
   }
 
-  /** A failure of the function counts only if its snapshot was not out of date. */
+  /**
+   * Handles an exception from the user's function. The exception is reported only if the snapshot
+   * was up to date. Otherwise the function runs again.
+   */
   private void failed(Draft draft, Throwable failure, boolean current) {
     if (current) {
       fail(failure);

@@ -40,11 +40,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@link SwarmTransaction} by filling a {@link Draft}. Its steps call what the other
- * entrances call, and no code of the user's.
+ * Implements {@link SwarmTransaction} by recording reads and writes in a {@link Draft}.
  *
- * @param host of the user
- * @param scope of the services, networks, secrets and configs that it names
+ * <p>The methods run on the thread of the user's function. Each write becomes a deferred step that
+ * runs during the commit, so most validation errors surface only then. The steps use the same code
+ * as the non-transactional API, and never call user code. All mutable state is in the draft.
+ *
+ * @param host the host of the calling user
+ * @param scope the scope in which the names of services, networks, secrets and configs are resolved
  */
 public record TransactionApi(Host host, Draft draft, String scope, boolean ofController)
     implements SwarmTransaction {
@@ -82,7 +85,10 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   }
 
   /**
-   * Writes a record; with {@code always} also one that has this value, to give it a new version.
+   * Records the write of a record.
+   *
+   * @param always whether to write the record even if its value is unchanged, which gives it a new
+   *     version
    */
   <T> Written put(RecordsApi<T> records, String name, T value, boolean always) {
     Premise.Key key = records.key(name);
@@ -127,7 +133,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
   @Override
   public Written apply(ServiceSpec spec) {
     Premise.Key key = key(Premise.Type.SERVICE, spec.name());
-    // A controller applies the same spec again and again, which must not follow a tag that moves.
+    // A controller applies the same spec repeatedly. Its image tag is resolved only once, so that a
+    // tag that moves does not trigger an update.
     if (!ofController
         || !(key.find(draft.snapshot()) instanceof Service present
             && AppliedSpec.knowsImage(present, spec))) {
@@ -161,7 +168,8 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
         spec,
         (tx, ids, pins) -> {
           NetworkId id = ids.network();
-          // Only the commit knows what admission makes of the spec.
+          // The preview skips an existing network, because only the commit knows how admission
+          // hooks change the spec.
           if (!draft.isPreview(tx) || tx.networkNamed(spec.name()) == null) {
             new NetworksApi(host).apply(tx, spec, id);
           }
@@ -236,7 +244,12 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     return Objects.requireNonNull(Objects.requireNonNull(started.job()).latest()).iteration();
   }
 
-  /** By its name alone, because that is what the premise of a step covers. */
+  /**
+   * Returns the service with the given name. Ids are not accepted, because the commit detects
+   * conflicting changes by name.
+   *
+   * @throws NotFoundException if there is no such service
+   */
   private static Service named(State state, String name) {
     Service service = state.serviceNamed(name);
     if (service == null) {
@@ -281,12 +294,17 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
     return new Premise.Key(type, scope, "", Objects.requireNonNull(name, "name"));
   }
 
-  /** Notes a step that gets the transaction of its scope. */
+  /** Records a write whose step runs in a transaction that is confined to this object's scope. */
   private <S> Written write(Premise.Key key, Class<S> type, S content, Draft.Step step) {
     return write(key, type, content, 0, step);
   }
 
-  /** The same for one that carries further bytes. */
+  /**
+   * Records a write whose step runs in a transaction that is confined to this object's scope.
+   *
+   * @param more the bytes to count towards the transaction's size limit in addition to {@code
+   *     content}
+   */
   private <S> Written write(Premise.Key key, Class<S> type, S content, int more, Draft.Step step) {
     draft.write(
         key,
@@ -313,16 +331,16 @@ public record TransactionApi(Host host, Draft draft, String scope, boolean ofCon
           owner.kind() + " " + owner.name() + " does not exist; put it before what it owns");
     }
     StoreObject object = key.find(tx);
-    if (object != null) { // unless a later write has removed it
+    if (object != null) { // A later write may have removed the object.
       String type = key.kind().isEmpty() ? key.type().name().toLowerCase(Locale.ROOT) : key.kind();
       Owners.adopt(tx, object, record, type + " " + key.name());
     }
   }
 
   /**
-   * Refuses a scope that is gone or going.
+   * Throws a {@link NotFoundException} if a named scope does not exist or is being removed.
    *
-   * @param id null if any scope of that name will do
+   * @param id the expected id of the scope, or null to accept any scope with that name
    */
   private static void requireLive(State state, String name, @Nullable ScopeId id) {
     if (!name.isEmpty()) {

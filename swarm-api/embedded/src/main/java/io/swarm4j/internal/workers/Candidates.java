@@ -14,12 +14,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The declarations of one worker, and the choice among them.
+ * Collects the declarations of one worker from all nodes, and chooses the declaration to run.
  *
- * <p>The newest is that of the highest version, then the one that the swarm met last. The service
- * remembers that order, so an old member that starts is known as old. An earlier declaration
- * returns when no node has a newer one, which is a downgrade, and for as long as no node could run
- * the newer ones.
+ * <p>The declaration with the highest version wins. Among equal versions, the declaration that the
+ * swarm saw for the first time most recently wins. The worker's service stores this order in a
+ * label, so a restarted node with an old declaration is recognized as old.
+ *
+ * <p>An older declaration is used when no node has a newer one any more, which is a downgrade, and
+ * for as long as no node can run the newer ones.
  */
 final class Candidates {
   private static final int MAX_REMEMBERED = 16;
@@ -35,9 +37,10 @@ final class Candidates {
   }
 
   /**
-   * The spec that is to be in force, with its labels.
+   * Returns the spec that the worker's service should have, with labels that record the chosen
+   * declaration and the order of known declarations.
    *
-   * @param present the spec of the service so far; null if there is none
+   * @param present the service's current spec, or null if the service does not exist
    */
   ServiceSpec choose(@Nullable ServiceSpec present) {
     Map<String, String> labels = present == null ? Map.of() : present.labels();
@@ -55,13 +58,15 @@ final class Candidates {
             .max(age)
             .orElse(declared.getOrDefault(labels.get(WorkerLabels.DECLARATION), newest));
     seen.remove(newest.fingerprint());
-    seen.add(newest.fingerprint()); // after a downgrade, what was given up is the old one
+    // Move the newest declaration to the end, so that after a downgrade the abandoned declaration
+    // counts as older.
+    seen.add(newest.fingerprint());
     for (String old : List.copyOf(seen)) {
       if (seen.size() > MAX_REMEMBERED && !declared.containsKey(old)) {
         seen.remove(old);
       }
     }
-    // What an operator has changed stays until the declaration changes.
+    // Keep an operator's changes to the spec until the declaration itself changes.
     ServiceSpec spec =
         present != null && chosen.fingerprint().equals(labels.get(WorkerLabels.DECLARATION))
             ? present

@@ -14,12 +14,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One form of a worker, as a node declares it.
+ * One version of a worker's service spec, as declared by a node.
  *
- * @param fingerprint the same on all nodes that declare the same
+ * @param fingerprint a hash of the encoded spec, which is equal on all nodes that declare the same
+ *     spec
  */
 public record Declaration(ServiceSpec spec, String fingerprint) {
-  /** No version is the lowest. */
+  /** Orders declarations by ascending version. A declaration without a version comes first. */
   static final Comparator<Declaration> BY_VERSION =
       Comparator.comparing(Declaration::version, Arrays::compare);
 
@@ -28,15 +29,15 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
       Pattern.compile("(\\d{1,18}(?:\\.\\d{1,18}){0,9})(?:[-+._][\\w.+-]{0,64})?");
   private static final int FINGERPRINT_BYTES = 6;
 
-  /** The form for {@link io.swarm4j.model.NodeDescription#declared}. */
+  /** Encodes a worker's spec for {@link io.swarm4j.model.NodeDescription#declared}. */
   public static Payload encode(ServiceSpec spec) {
     return new Payload(CODEC.encode(ServiceSpec.class, spec));
   }
 
   /**
-   * Reads what a node declares.
+   * Decodes a declaration from a node's description.
    *
-   * @throws io.swarm4j.model.SwarmException if this version cannot read it
+   * @throws io.swarm4j.model.SwarmException if this release cannot read the encoding
    */
   static Declaration decode(Payload encoded) {
     byte[] bytes = encoded.bytes();
@@ -54,7 +55,10 @@ public record Declaration(ServiceSpec spec, String fingerprint) {
     return VERSION.matcher(text).matches();
   }
 
-  /** The name under which the store finds its service. */
+  /**
+   * Returns the worker's name in lower case, which is the key under which the store indexes its
+   * service.
+   */
   String key() {
     return spec.name().toLowerCase(Locale.ROOT);
   }

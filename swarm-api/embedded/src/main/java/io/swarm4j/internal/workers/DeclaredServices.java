@@ -37,12 +37,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a service for each worker that nodes declare in their descriptions.
+ * Maintains a service for each worker that nodes declare in their descriptions (see {@link
+ * io.swarm4j.Workers}).
  *
- * <p>Only managers define services: any other node could give itself every secret that way. Its
- * declaration counts where a manager has the same. A node that is down keeps its say until its
- * tasks are orphaned. When the kind of a worker or its number of shards changes, its service is
- * replaced, and the fence makes each new task wait for all old ones.
+ * <p>Only managers can define such a service, because any other node could otherwise grant itself
+ * every secret. The declaration of another node counts only if a manager has the same declaration.
+ * The declarations of a node that is down count until its tasks are orphaned.
+ *
+ * <p>If a worker's kind or number of shards changes, its service is replaced. Fencing then makes
+ * each new task wait until all old tasks have stopped.
  */
 public final class DeclaredServices implements Reconciler {
   private static final Logger LOG = LoggerFactory.getLogger(DeclaredServices.class);
@@ -51,13 +54,17 @@ public final class DeclaredServices implements Reconciler {
   private Map<String, String> refusals = Map.of();
   private Map<NodeId, Absence> absences = new HashMap<>();
 
-  /** Whether there are workers or declarations; without them, changes of nodes cost nothing. */
+  /**
+   * Whether the swarm has any workers or declarations. If it has none, node changes are ignored.
+   */
   private boolean inUse;
 
-  @SuppressWarnings("NullAway.Init") // set by begin, before anything else is called
+  @SuppressWarnings("NullAway.Init") // Initialized by begin, which is called first.
   private Control control;
 
-  /** Whether a service that is not there may be a worker that is about to be created. */
+  /**
+   * Returns whether a missing service may be a declared worker that the leader is about to create.
+   */
   public static boolean isExpected(State state, String name) {
     return state.nodes().stream().anyMatch(DeclaredServices::isAwaited)
         || state.nodes().stream()
@@ -66,7 +73,7 @@ public final class DeclaredServices implements Reconciler {
             .anyMatch(declaration -> declaration.key().equalsIgnoreCase(name));
   }
 
-  /** Whether a node has joined and is about to say what it declares. */
+  /** Returns whether a node has joined but has not yet reported its declarations. */
   private static boolean isAwaited(Node node) {
     NodeState state = node.status().state();
     return node.description().images() == null
@@ -122,7 +129,8 @@ public final class DeclaredServices implements Reconciler {
             .filter(service -> WorkerLabels.isWorker(service.spec()))
             .toList();
     inUse = !decoded.isEmpty() || !workers.isEmpty();
-    // Nodes that start together get equal shares, and one that replaces another keeps its workers.
+    // Create and remove workers only after all joining nodes have reported. Nodes that start
+    // together then get equal shares, and workers survive when one node replaces another.
     boolean complete = tx.nodes().stream().noneMatch(DeclaredServices::isAwaited);
     boolean understood = decoded.values().stream().allMatch(Optional::isPresent);
     for (Service worker : workers) {
@@ -186,7 +194,10 @@ public final class DeclaredServices implements Reconciler {
     return declared;
   }
 
-  /** A node is down, as counted by this leader. */
+  /**
+   * Tracks how long this leader has seen a node as down, in order to expire the node's
+   * declarations.
+   */
   private final class Absence {
     private final Instant since;
     private final Timer timer;
@@ -227,7 +238,8 @@ public final class DeclaredServices implements Reconciler {
       return;
     }
     if (spec.mode().isJob()) {
-      FeatureGate.finishUpgrade(tx); // queues and concurrent runs need it
+      // Queued and concurrent job runs need the current feature level.
+      FeatureGate.finishUpgrade(tx);
     }
     new SpecValidator(tx.in(Scope.DEFAULT), container -> List.of(), List.of())
         .declaredService(present, spec);

@@ -17,7 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the code of workers as tasks. */
+/** Adapts the code of declared workers to {@link JvmImage}s, so that the code runs as tasks. */
 public final class WorkerImages {
   private static final Logger LOG = LoggerFactory.getLogger(Workers.class);
 
@@ -46,7 +46,10 @@ public final class WorkerImages {
 
   private record Image(Class<?> origin, JvmImage code) implements JvmImage, CodeAdapter {
 
-    /** Failures go to the application's log, too, where its author looks first. */
+    /**
+     * Runs the worker's code. A failure is also written to the application's log, because
+     * developers look there first.
+     */
     @Override
     public void run(JvmTask task) throws Exception {
       try {
@@ -141,13 +144,16 @@ public final class WorkerImages {
     }
 
     /**
-     * A task is interrupted after its stop hooks, so this one leaves the code its grace period.
-     * Code that returns after an interrupt could not be told from code that has finished.
+     * The stop hook of a job run, which signals the stop and then waits for the job's code to
+     * return. A task is interrupted only after its stop hooks, so waiting gives the code its full
+     * grace period. Code that returned because of an interrupt could not be distinguished from code
+     * that finished.
      */
     private void letFinish(Thread code) {
       ending.countDown();
       try {
-        if (Thread.currentThread() != code) { // a hook that comes too late runs at once
+        // A hook that is registered after the stop runs immediately on the code's own thread.
+        if (Thread.currentThread() != code) {
           returned.await();
         }
       } catch (InterruptedException killed) {

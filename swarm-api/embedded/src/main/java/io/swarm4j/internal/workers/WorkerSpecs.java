@@ -29,10 +29,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The services and jobs that workers are.
+ * Builds the service and job specs for declared workers.
  *
- * <p>The image's tag has the kind and the number of shards, so that a task runs only on a node that
- * declares the same.
+ * <p>The image tag encodes the worker's kind and number of shards, so that a task runs only on a
+ * node that declares the same kind and number.
  */
 public final class WorkerSpecs {
   private static final int MAX_SHARDS = 1024;
@@ -40,7 +40,10 @@ public final class WorkerSpecs {
   private static final int KEPT_CALLS = 32;
   private static final Pattern PARAMETER = Pattern.compile("(?!SWARM_)[\\w.-]+");
 
-  /** At once after a first failure, then after 2, 4, 8 and up to 30 s. */
+  /**
+   * Restarts a task immediately after its first failure, and then with delays of 2, 4, 8 and up to
+   * 30 seconds.
+   */
   private static final RestartPolicy ALWAYS =
       RestartPolicy.builder()
           .delay(Duration.ZERO)
@@ -67,7 +70,10 @@ public final class WorkerSpecs {
     return checked(job(name, "scheduled", JobPolicy.builder().schedule(schedule).build()));
   }
 
-  /** A schedule knows zones by name only; in those of fixed offsets the sign is reversed. */
+  /**
+   * Returns a zone name for a job schedule, which accepts only named zones. A whole-hour offset
+   * maps to an {@code Etc/GMT} zone, whose sign is inverted by convention.
+   */
   private static String id(ZoneId zone) {
     if (ZoneId.getAvailableZoneIds().contains(zone.getId())
         || !(zone.normalized() instanceof ZoneOffset offset)
@@ -99,7 +105,8 @@ public final class WorkerSpecs {
   }
 
   private static ServiceSpec service(String name, String kind, int replicas) {
-    // No operator watches the update: paused, it would leave shards with an earlier spec for ever.
+    // Continue after a failure, because no operator watches this update. A paused update would
+    // leave some shards on the old spec forever.
     UpdatePolicy update =
         UpdatePolicy.builder().failureAction(UpdatePolicy.FailureAction.CONTINUE).build();
     return fenced(name, kind, ALWAYS).withReplicas(replicas).withUpdate(update);
@@ -111,14 +118,19 @@ public final class WorkerSpecs {
 
   private static ServiceSpec fenced(String name, String kind, RestartPolicy restart) {
     ServiceSpec spec =
-        ServiceSpec.of(name, "worker") // a wrong name is reported as a name, not as an image
+        // Set the image separately, so that an invalid name is reported as a name error and not as
+        // an image error.
+        ServiceSpec.of(name, "worker")
             .withImage("swarm4j/worker/" + name.toLowerCase(Locale.ROOT) + ":" + kind);
     return spec.withTask(spec.task().withRestart(restart))
         .withDisconnect(new DisconnectPolicy.Fence(Duration.ZERO))
         .withLabels(Map.of(WorkerLabels.KIND, kind));
   }
 
-  /** What a user's function makes of a spec; it may replace the labels. */
+  /**
+   * Applies a user's customization to a worker's spec and validates the result. The label with the
+   * worker's kind is restored, because the function may replace all labels.
+   */
   public static ServiceSpec customized(ServiceSpec spec, UnaryOperator<ServiceSpec> change) {
     ServiceSpec changed = change.apply(spec);
     Map<String, String> labels = new TreeMap<>(changed.labels());
