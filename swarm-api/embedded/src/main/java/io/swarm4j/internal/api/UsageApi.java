@@ -28,8 +28,8 @@ public record UsageApi(Host host) {
   private static final int LEVEL = 3;
 
   /**
-   * The timeout for a leader that has stopped responding. A working leader responds sooner, once
-   * its own timeout for the nodes has expired.
+   * The timeout for a leader that has stopped responding. A working leader always responds sooner,
+   * because it waits a shorter time for the nodes.
    */
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Reads a simulated manager's own replica and writes through its forwarder, as a node does. */
+/**
+ * Connects the public API to one simulated manager. Like a real node, it reads from that manager's
+ * replica and forwards writes to the leader.
+ */
 public record ReplicaBackend(Manager manager, Forwarder forwarder, ReadBarrier reads)
     implements StateAccess, NodeAccess {
   @Override

@@ -201,7 +201,8 @@ public final class EmbeddedNetwork extends UserSpaceNetwork {
 
   /**
    * Returns the resolver with which tasks look up service names. While the user-space data plane
-   * runs, the resolver also supports tasks that run as separate programs.
+   * runs, the resolver also points tasks that are separate programs to the DNS servers of their
+   * networks.
    */
   public NameResolver names() {
     PortMap ports = addresses.ports();
