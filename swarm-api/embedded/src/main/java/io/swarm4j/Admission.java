@@ -44,7 +44,8 @@ public interface Admission {
    * Returns how long this hook may take to review all objects of one request. After that time, the
    * hook's thread is interrupted and the request is rejected.
    *
-   * @return the time limit, which is 10 seconds by default and is capped at 20 seconds
+   * @return the time limit, which must be positive and at most 20 seconds; the default is 10
+   *     seconds
    */
   default Duration timeLimit() {
     return Duration.ofSeconds(10);

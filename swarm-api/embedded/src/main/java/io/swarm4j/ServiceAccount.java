@@ -9,17 +9,19 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A status report of a service: its desired state, its actual state, why they differ, and what the
- * swarm does about it. {@link Services#await} uses the same account.
+ * A status report of a service, as {@link Services#explain(String)} returns it. The report gives
+ * the service's desired state, its actual state, why they differ, and what the swarm is doing about
+ * the difference. {@link Services#await} judges a service by the same rules.
  *
  * @param service the service
- * @param standing how far it is from what its spec says
- * @param wanted number of tasks that its spec asks for
- * @param running number of ready tasks that run the current spec
- * @param completed number of tasks that have completed and do not run again
- * @param doing what the swarm does about the difference, or why it does nothing
- * @param since since when
- * @param problems why single tasks, or the service as a whole, are not what the spec says
+ * @param standing whether the service has reached the state that its spec describes
+ * @param wanted the number of tasks that the spec requires
+ * @param running the number of ready tasks that run the current spec
+ * @param completed the number of tasks that have completed and will not be restarted
+ * @param doing what the swarm is doing about the difference, or why it is doing nothing
+ * @param since the time since which the service has been in this condition
+ * @param problems the reasons why individual tasks, or the service as a whole, do not match the
+ *     spec
  */
 public record ServiceAccount(
     Service service,
@@ -31,23 +33,36 @@ public record ServiceAccount(
     Instant since,
     List<Problem> problems) {
 
-  /** How far a service is from what its spec says. */
+  /** Indicates whether a service or node has reached the state that its spec describes. */
   public enum Standing {
-    /** It is what its spec says. */
+    /** The actual state matches the spec. */
     REACHED,
-    /** The swarm is working on it. */
+    /** The swarm is still working to reach the state that the spec describes. */
     UNDER_WAY,
-    /** The swarm does nothing more until you change the service. */
+    /** The swarm makes no further progress until you change the service. */
     STOPPED,
-    /** Its last update has failed, and it is what the previous spec says. */
+    /** The last update has failed, and the service matches its previous spec. */
     ROLLED_BACK
   }
 
+  /**
+   * Creates a report with an immutable copy of the problems.
+   *
+   * @param service the service
+   * @param standing whether the service has reached the state that its spec describes
+   * @param wanted the number of tasks that the spec requires
+   * @param running the number of ready tasks that run the current spec
+   * @param completed the number of tasks that have completed and will not be restarted
+   * @param doing what the swarm is doing about the difference, or why it is doing nothing
+   * @param since the time since which the service has been in this condition
+   * @param problems the reasons why individual tasks, or the service as a whole, do not match the
+   *     spec
+   */
   public ServiceAccount {
     problems = List.copyOf(problems);
   }
 
-  /** The same in words. */
+  /** {@return this report with each part formatted as text for users} */
   public Account inWords() {
     return new Account(
         service.name(),
@@ -58,7 +73,10 @@ public record ServiceAccount(
         ProblemText.problems(problems));
   }
 
-  /** Whether tasks of an earlier spec may be at work, which are not counted. */
+  /**
+   * Checks whether a rolling update is still replacing tasks. Tasks of an earlier spec may then be
+   * running, and {@code running} does not count them.
+   */
   private boolean isMidRollout() {
     UpdateStatus status = service.updateStatus();
     return service.hold() == null
@@ -68,7 +86,7 @@ public record ServiceAccount(
         && running < wanted;
   }
 
-  /** A sentence for users. */
+  /** Returns this report as a sentence for users. */
   @Override
   public String toString() {
     return inWords().toString();

@@ -3,16 +3,19 @@ package io.swarm4j;
 import java.util.List;
 
 /**
- * The number of tasks of a service in each condition, and its ports that are not open.
+ * The number of tasks of a service in each condition, together with the service's ports that are
+ * not open. {@link Services#health} returns it.
  *
- * @param wanted tasks that its spec asks for now
- * @param running running tasks, also unready ones and those on unreachable nodes
- * @param ready tasks that are ready and listen on their declared ports, on nodes that are
- *     connected; one in a crash loop counts once it has stayed
- * @param starting tasks that are starting
- * @param unhealthy tasks with too many failed health checks in a row
- * @param ports published ports, and ports of its virtual addresses, that are not open
- * @param outdated those of the ready tasks that run an earlier spec
+ * @param wanted the number of tasks that the spec currently requires
+ * @param running the number of running tasks, including tasks that are not ready and tasks on
+ *     unreachable nodes
+ * @param ready the number of tasks on connected nodes that are ready and listen on their declared
+ *     ports; a task in a crash loop counts only after it has kept running for a while
+ * @param starting the number of tasks that are starting
+ * @param unhealthy the number of tasks that have failed too many consecutive health checks
+ * @param ports the published ports, and the ports of the service's virtual addresses, that are not
+ *     open
+ * @param outdated the number of ready tasks that run an earlier spec
  */
 public record ServiceHealth(
     int wanted,
@@ -23,23 +26,56 @@ public record ServiceHealth(
     List<PortProblem> ports,
     int outdated) {
 
-  /** Copies the list. */
+  /**
+   * Creates a health summary with an immutable copy of the port problems.
+   *
+   * @param wanted the number of tasks that the spec currently requires
+   * @param running the number of running tasks, including tasks that are not ready and tasks on
+   *     unreachable nodes
+   * @param ready the number of tasks on connected nodes that are ready and listen on their declared
+   *     ports; a task in a crash loop counts only after it has kept running for a while
+   * @param starting the number of tasks that are starting
+   * @param unhealthy the number of tasks that have failed too many consecutive health checks
+   * @param ports the published ports, and the ports of the service's virtual addresses, that are
+   *     not open
+   * @param outdated the number of ready tasks that run an earlier spec
+   */
   public ServiceHealth {
     ports = List.copyOf(ports);
   }
 
-  /** With no outdated task. */
+  /**
+   * Creates a health summary in which no task runs an earlier spec.
+   *
+   * @param wanted the number of tasks that the spec currently requires
+   * @param running the number of running tasks
+   * @param ready the number of ready tasks
+   * @param starting the number of tasks that are starting
+   * @param unhealthy the number of unhealthy tasks
+   * @param ports the ports that are not open
+   */
   public ServiceHealth(
       int wanted, int running, int ready, int starting, int unhealthy, List<PortProblem> ports) {
     this(wanted, running, ready, starting, unhealthy, ports, 0);
   }
 
-  /** With all ports open. */
+  /**
+   * Creates a health summary in which all ports are open and no task runs an earlier spec.
+   *
+   * @param wanted the number of tasks that the spec currently requires
+   * @param running the number of running tasks
+   * @param ready the number of ready tasks
+   * @param starting the number of tasks that are starting
+   * @param unhealthy the number of unhealthy tasks
+   */
   public ServiceHealth(int wanted, int running, int ready, int starting, int unhealthy) {
     this(wanted, running, ready, starting, unhealthy, List.of());
   }
 
-  /** Whether as many tasks of the current spec as wanted are ready, and all its ports are open. */
+  /**
+   * {@return whether the required number of tasks are ready and run the current spec, and all ports
+   * are open}
+   */
   public boolean isComplete() {
     return ready - outdated >= wanted && ports.isEmpty();
   }

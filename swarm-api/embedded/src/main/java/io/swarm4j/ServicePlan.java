@@ -8,21 +8,24 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a spec would do to the swarm. The engine applies it to a copy of the current state, in
- * virtual time, with nodes that obey at once.
+ * A prediction of what applying a service spec would do, as {@link Services#plan} returns it. The
+ * engine simulates the change on a copy of the current state, in virtual time, and assumes that
+ * nodes respond immediately.
  *
- * <p>Times include delays and monitoring times; programs start and end at once, and none fails. If
- * the state changes before the plan is applied, tasks may run on other nodes. The plan is applied
- * only if the service itself has not changed.
+ * <p>The predicted times include the delays and monitoring periods of the update policy. The
+ * simulation assumes that programs start and stop instantly and never fail. If the swarm changes
+ * before the plan is applied, tasks may run on other nodes than predicted. {@link
+ * Services#apply(ServicePlan)} applies the plan only if the service itself has not changed.
  *
- * @param kind whether the service is new, changed or unchanged
- * @param version version of the service when the plan was made; 0 for a new service
- * @param spec what would be stored, with the digest of its image where that is known
- * @param changes the fields that differ from the current spec; empty for a new service
- * @param steps the starts and ends of tasks, in order of time
- * @param fewestRunning the smallest number of tasks that run meanwhile
- * @param outcome how it ends
- * @param remark message of the update, such as why it waits; may be empty
+ * @param kind whether the service would be created, updated or left unchanged
+ * @param version the version that the service had when the plan was created, or 0 for a new service
+ * @param spec the spec that would be stored, including the digest of its image if that is known
+ * @param changes the fields that differ from the current spec, or an empty list for a new service
+ * @param steps the starts and stops of tasks, in chronological order
+ * @param fewestRunning the lowest number of tasks that would be running at any time during the
+ *     change
+ * @param outcome the predicted outcome of the change
+ * @param remark the status message of the update, such as why it would wait, or an empty string
  */
 public record ServicePlan(
     Kind kind,
@@ -34,41 +37,65 @@ public record ServicePlan(
     Convergence outcome,
     String remark) {
 
+  /**
+   * Creates a plan with immutable copies of the lists.
+   *
+   * @param kind whether the service would be created, updated or left unchanged
+   * @param version the version that the service had when the plan was created, or 0 for a new
+   *     service
+   * @param spec the spec that would be stored, including the digest of its image if that is known
+   * @param changes the fields that differ from the current spec, or an empty list for a new service
+   * @param steps the starts and stops of tasks, in chronological order
+   * @param fewestRunning the lowest number of tasks that would be running at any time during the
+   *     change
+   * @param outcome the predicted outcome of the change
+   * @param remark the status message of the update, such as why it would wait, or an empty string
+   */
   public ServicePlan {
     changes = List.copyOf(changes);
     steps = List.copyOf(steps);
   }
 
-  /** What happens to a service. */
+  /** The effects that applying a spec can have on a service. */
   public enum Kind {
+    /** The service does not exist and would be created. */
     CREATE,
+    /** The service exists and would be updated. */
     UPDATE,
+    /** The service already has the spec and would not change. */
     NOTHING
   }
 
-  /** What happens to a task. */
+  /** The actions that a step of a plan can perform on a task. */
   public enum Action {
+    /** The task would be started. */
     START,
+    /** The task would be stopped. */
     STOP
   }
 
   /**
-   * A task that starts or ends.
+   * The predicted start or stop of one task.
    *
-   * @param after time since the spec was stored
-   * @param action whether the task starts or ends
-   * @param slot its slot
-   * @param node its node
-   * @param hostname the name of its node
+   * @param after the time that has elapsed since the change was stored
+   * @param action whether the task starts or stops
+   * @param slot the slot of the task
+   * @param node the id of the task's node
+   * @param hostname the host name of the task's node
    */
   public record Step(Duration after, Action action, SlotKey slot, NodeId node, String hostname) {}
 
-  /** The steps of one kind. */
+  /**
+   * Returns only the starts or only the stops of this plan.
+   *
+   * @param action the action to select
+   * @return the steps that have this action, in chronological order
+   */
   public List<Step> steps(Action action) {
     return steps.stream().filter(step -> step.action() == action).toList();
   }
 
-  /** The time until the last task has started or ended, including delays. */
+  /** {@return the predicted time until the last task has started or stopped, including delays} */
   public Duration duration() {
     return steps.isEmpty() ? Duration.ZERO : steps.get(steps.size() - 1).after();
   }

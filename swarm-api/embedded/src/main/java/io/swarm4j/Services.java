@@ -17,244 +17,502 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * The services of a swarm.
+ * Creates, updates, inspects and removes the services of a swarm. Obtain an instance from {@link
+ * Swarm#services()}.
  *
- * <p>You can name a service by id, name or unique id prefix. Blocking methods return when the
- * change is committed; the swarm then carries it out in the background, see {@link #await}. All
- * methods throw, or fail with, {@link io.swarm4j.model.InvalidSpecException} for an invalid
- * request, {@link io.swarm4j.model.NotFoundException}, {@link io.swarm4j.model.ConflictException}
- * and {@link io.swarm4j.model.UnavailableException}. Thread-safe.
+ * <pre>{@code
+ * Services services = swarm.services();
+ * services.apply(ServiceSpec.of("web", "web:1").withReplicas(3).withPort(8080, 80));
+ * services.awaitConverged("web", Duration.ofSeconds(30));
+ * URI address = services.uri("web", 8080);
+ *
+ * services.update("web", spec -> spec.withImage("web:2")); // Starts a rolling update.
+ * services.awaitConverged("web", Duration.ofMinutes(2));
+ * }</pre>
+ *
+ * <p>A method that changes a service returns as soon as the change is committed. The swarm then
+ * carries out the change in the background, and you can wait for the result with {@link #await} or
+ * {@link #awaitConverged}.
+ *
+ * <p>Besides the exceptions that they list, methods throw {@link ConflictException} if an id prefix
+ * is ambiguous, {@link io.swarm4j.model.PermissionDeniedException} if an {@linkplain Admission
+ * admission hook} rejects the request, and {@link io.swarm4j.model.UnavailableException} if the
+ * swarm has no leader or is closed.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
  */
 public interface Services {
 
   /**
-   * Creates a service. If the swarm has an {@link ImageResolver} that knows the image, its tag is
-   * stored with the digest.
+   * Creates a service. If the swarm has an {@link ImageResolver} that knows the image, the image
+   * tag is stored together with its current digest. To create or update a service, use {@link
+   * #apply(ServiceSpec)} instead.
+   *
+   * @param spec the description of the service
+   * @return the stored service, whose tasks may not have started yet
+   * @throws io.swarm4j.model.InvalidSpecException if the spec is invalid, for example because it
+   *     refers to a network or secret that does not exist
+   * @throws ConflictException if a service with this name already exists
    */
   Service create(ServiceSpec spec);
 
-  /** Asynchronous version of {@link #create}. */
+  /**
+   * Creates a service asynchronously. See {@link #create} for the details and the possible
+   * failures.
+   *
+   * @param spec the description of the service
+   * @return a stage that completes with the stored service, whose tasks may not have started yet
+   */
   CompletionStage<Service> createAsync(ServiceSpec spec);
 
   /**
-   * Creates the service, or updates the one of that name, in one atomic step. If the service has
-   * this spec already, nothing changes: it gets no new version, and a paused update stays paused.
-   * So every instance of a program can call this at every start, through any manager.
+   * Creates a service, or updates the service that has the same name, in one atomic step.
    *
-   * <p>A spec whose {@code forceUpdate} is 0 keeps the service's counter, so that it does not
-   * replace the tasks again after a forced update. Nor does the same spec undo what an {@link
-   * Autoscaler} has done, or restart a release that was aborted or rolled back before it had
-   * completed. To try that again, pass the spec to {@link #update(String, UnaryOperator)}, or raise
-   * its {@code forceUpdate}.
+   * <p>If the service already has this spec, nothing changes. The service gets no new version, and
+   * a paused update stays paused. Every instance of a program can therefore call this method at
+   * every start, through any manager.
+   *
+   * <p>If the spec's {@code forceUpdate} counter is 0, the service keeps its current counter, so
+   * that its tasks are not replaced again after a forced update. Applying the same spec also does
+   * not undo the scaling of an {@link Autoscaler}, and does not retry a release that was aborted or
+   * rolled back before it had completed. To retry such a release, pass the spec to {@link
+   * #update(String, UnaryOperator)}, or increase its {@code forceUpdate} counter.
+   *
+   * @param spec the desired description of the service
+   * @return the stored service, whose tasks may not match the spec yet
+   * @throws io.swarm4j.model.InvalidSpecException if the spec is invalid, for example because it
+   *     refers to a network or secret that does not exist
    */
   default Service apply(ServiceSpec spec) {
     throw new UnsupportedOperationException("apply");
   }
 
-  /** Asynchronous version of {@link #apply(ServiceSpec)}. */
+  /**
+   * Creates or updates a service asynchronously. See {@link #apply(ServiceSpec)} for the details
+   * and the possible failures.
+   *
+   * @param spec the desired description of the service
+   * @return a stage that completes with the stored service, whose tasks may not match the spec yet
+   */
   default CompletionStage<Service> applyAsync(ServiceSpec spec) {
     throw new UnsupportedOperationException("applyAsync");
   }
 
   /**
-   * Changes a service's spec. If necessary, tasks are replaced under its update policy. An equal
-   * spec changes nothing, but continues a paused update.
+   * Changes the spec of a service by applying a function to the current spec. If the change affects
+   * the tasks, they are replaced according to the service's update policy. If the function returns
+   * an equal spec, nothing changes, except that a paused update resumes.
    *
-   * @param change returns the new spec; it must depend on its argument only, because it may be
-   *     called more than once
-   * @throws io.swarm4j.model.ConflictException if {@code change} makes a blocking call to the swarm
+   * @param service the id, name or unique id prefix of the service
+   * @param change a function that returns the new spec; it is called again if a concurrent update
+   *     comes first, so it must depend only on its argument
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.InvalidSpecException if the new spec is invalid
+   * @throws ConflictException if {@code change} makes a blocking call to the swarm
    */
   Service update(String service, UnaryOperator<ServiceSpec> change);
 
-  /** Asynchronous version of {@link #update(String, UnaryOperator)}. */
+  /**
+   * Changes the spec of a service asynchronously. See {@link #update(String, UnaryOperator)} for
+   * the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param change a function that returns the new spec; it is called again if a concurrent update
+   *     comes first, so it must depend only on its argument
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> updateAsync(String service, UnaryOperator<ServiceSpec> change);
 
   /**
-   * Replaces a service's spec, if the service still has the version that the caller has read.
+   * Replaces the spec of a service, provided that the service has not changed since the caller read
+   * it.
    *
-   * @param version {@code service.meta().version()} of what was read
+   * @param service the id, name or unique id prefix of the service
+   * @param version the value of {@code meta().version()} in the service that the caller has read
+   * @param spec the new spec
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.InvalidSpecException if the new spec is invalid
+   * @throws ConflictException if the service has changed since the caller read it
    */
   Service update(String service, long version, ServiceSpec spec);
 
-  /** Asynchronous version of {@link #update(String, long, ServiceSpec)}. */
+  /**
+   * Replaces the spec of a service asynchronously, provided that the service has not changed. See
+   * {@link #update(String, long, ServiceSpec)} for the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param version the value of {@code meta().version()} in the service that the caller has read
+   * @param spec the new spec
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> updateAsync(String service, long version, ServiceSpec spec);
 
   /**
-   * Shows what a spec would do to the service of its name, or to a new one: which fields change,
-   * which tasks start and stop, when and where, how few run meanwhile, and how it ends. Nothing is
-   * stored.
+   * Predicts what a spec would do, without storing anything. The plan shows which fields would
+   * change, which tasks would start and stop, when and where they would do so, how few tasks would
+   * be running in the meantime, and the outcome.
    *
-   * <p>The engine applies the spec to a copy of the current state, in virtual time. This takes the
-   * caller's thread for as long as the managers would be busy with the change. An invalid spec is
-   * refused as in {@link #create}.
+   * <p>The engine simulates the change on a copy of the current state, in virtual time. The
+   * simulation occupies the calling thread for as long as the managers would need to process the
+   * change.
+   *
+   * @param spec the spec of a new service, or the new spec of the service that has the same name
+   * @return the plan, which you can pass to {@link #apply(ServicePlan)}
+   * @throws io.swarm4j.model.InvalidSpecException if the swarm would reject the spec as invalid
    */
   ServicePlan plan(ServiceSpec spec);
 
-  /** Asynchronous version of {@link #plan}; the thread that completes the stage makes the plan. */
+  /**
+   * Predicts asynchronously what a spec would do. The simulation runs on the thread that completes
+   * the stage. See {@link #plan} for the details and the possible failures.
+   *
+   * @param spec the spec of a new service, or the new spec of the service that has the same name
+   * @return a stage that completes with the plan, which you can pass to {@link #apply(ServicePlan)}
+   */
   CompletionStage<ServicePlan> planAsync(ServiceSpec spec);
 
   /**
-   * Carries out a plan, if the service has not changed since.
+   * Stores the spec of a plan, provided that the service has not changed since the plan was
+   * created.
    *
-   * @throws io.swarm4j.model.ConflictException if the service has been changed, removed or created
-   *     meanwhile
+   * @param plan a plan from {@link #plan}
+   * @return the stored service
+   * @throws ConflictException if the service has been changed or created since the plan was created
+   * @throws io.swarm4j.model.NotFoundException if the service has been removed since the plan was
+   *     created
    */
   Service apply(ServicePlan plan);
 
-  /** Asynchronous version of {@link #apply(ServicePlan)}. */
+  /**
+   * Stores the spec of a plan asynchronously. See {@link #apply(ServicePlan)} for the details and
+   * the possible failures.
+   *
+   * @param plan a plan from {@link #plan}
+   * @return a stage that completes with the stored service
+   */
   CompletionStage<Service> applyAsync(ServicePlan plan);
 
-  /** Sets the number of replicas of a replicated service. */
+  /**
+   * Sets the number of replicas of a replicated service.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param replicas the new number of replicas, which may be 0
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.InvalidSpecException if the service is not in replicated mode, or if
+   *     the number is out of range
+   */
   Service scale(String service, int replicas);
 
-  /** Asynchronous version of {@link #scale}. */
+  /**
+   * Sets the number of replicas of a service asynchronously. See {@link #scale} for the details and
+   * the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param replicas the new number of replicas, which may be 0
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> scaleAsync(String service, int replicas);
 
-  /** Returns to the previous spec. A second call undoes the first. */
+  /**
+   * Rolls a service back to its previous spec, according to its rollback policy. A second call
+   * undoes the rollback.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws ConflictException if the service has no previous spec
+   */
   Service rollback(String service);
 
-  /** Asynchronous version of {@link #rollback(String)}. */
+  /**
+   * Rolls a service back to its previous spec asynchronously. See {@link #rollback(String)} for the
+   * details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> rollbackAsync(String service);
 
   /**
-   * Returns to the previous spec, if the service still has the version that the caller has read.
+   * Rolls a service back to its previous spec, provided that the service has not changed since the
+   * caller read it.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param version the value of {@code meta().version()} in the service that the caller has read
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws ConflictException if the service has changed since the caller read it, or has no
+   *     previous spec
    */
   Service rollback(String service, long version);
 
-  /** Asynchronous version of {@link #rollback(String, long)}. */
+  /**
+   * Rolls a service back asynchronously, provided that the service has not changed. See {@link
+   * #rollback(String, long)} for the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param version the value of {@code meta().version()} in the service that the caller has read
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> rollbackAsync(String service, long version);
 
   /**
-   * Returns to any spec that the service keeps, under its rollback policy.
+   * Rolls a service back to any earlier spec that it still keeps, according to its rollback policy.
    *
-   * @param specVersion version of that spec, see {@link Service#history}
+   * @param service the id, name or unique id prefix of the service
+   * @param specVersion the version of the spec, as listed in {@link Service#history}
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service, or if the service does
+   *     not keep a spec with that version
    */
   Service rollbackTo(String service, long specVersion);
 
-  /** Asynchronous version of {@link #rollbackTo}. */
+  /**
+   * Rolls a service back to an earlier spec asynchronously. See {@link #rollbackTo} for the details
+   * and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param specVersion the version of the spec, as listed in {@link Service#history}
+   * @return a stage that completes with the updated service
+   */
   CompletionStage<Service> rollbackToAsync(String service, long specVersion);
 
   /**
-   * Lets the release that a service holds replace the old one: its canaries take the place of as
-   * many old tasks, and the others are replaced under the update policy. If its jobs or canaries
-   * are not ready yet, that happens as soon as they are.
+   * Promotes a held release, so that it replaces the old tasks. A release is held when the
+   * service's update policy requires jobs, canary tasks or approval before the rollout.
    *
-   * @throws ConflictException if the service holds no release, or one that has failed
+   * <p>The canaries replace the same number of old tasks, and the remaining tasks are replaced
+   * according to the update policy. If the release's jobs or canaries are not ready yet, the
+   * promotion takes effect as soon as they are. See {@code docs/releases.md} in the manual.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws ConflictException if the service has no held release, or if the release has failed
    * @see io.swarm4j.model.Hold
    */
   default Service promote(String service) {
     throw new UnsupportedOperationException("promote");
   }
 
-  /** Asynchronous version of {@link #promote}. */
+  /**
+   * Promotes the held release of a service asynchronously. See {@link #promote} for the details and
+   * the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes with the updated service
+   */
   default CompletionStage<Service> promoteAsync(String service) {
     throw new UnsupportedOperationException("promoteAsync");
   }
 
   /**
-   * Gives up the release that a service holds: its canaries end, and the spec before it is in force
-   * again, without a restart of its tasks. A job that has begun runs to its end.
+   * Aborts a release that is held for jobs, canary tasks or approval. The canaries are stopped, and
+   * the service returns to the spec that it had before the release, without restarting the tasks of
+   * that spec. A job that the release has already started runs to completion.
    *
-   * @throws ConflictException if the service holds no release, or its first one
+   * @param service the id, name or unique id prefix of the service
+   * @return the updated service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws ConflictException if the service has no held release, or if the held release is the
+   *     service's first
    */
   default Service abort(String service) {
     throw new UnsupportedOperationException("abort");
   }
 
-  /** Asynchronous version of {@link #abort}. */
+  /**
+   * Aborts the held release of a service asynchronously. See {@link #abort} for the details and the
+   * possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes with the updated service
+   */
   default CompletionStage<Service> abortAsync(String service) {
     throw new UnsupportedOperationException("abortAsync");
   }
 
-  /** Removes a service. Its name is free at once; its tasks end soon after. */
+  /**
+   * Removes a service. Its name can be reused immediately, while its tasks stop in the background.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   void remove(String service);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes a service asynchronously. See {@link #remove} for the details and the possible
+   * failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> removeAsync(String service);
 
-  /** Access to the same services that stores specs unchanged, without resolving tags to digests. */
+  /**
+   * Returns a view of the same services that stores specs exactly as they are given, without
+   * resolving image tags to digests.
+   *
+   * @return a view that bypasses the {@link ImageResolver}
+   */
   Services asGiven();
 
   /**
-   * The tag of a service's image, the digest that its tasks run, and the digest that the tag has
-   * now.
+   * Returns the image tag of a service, the digest that its tasks run, and the digest that the tag
+   * refers to now. The current digest is looked up through the swarm's {@link ImageResolver}, and
+   * this method fails if that lookup fails.
    *
-   * @see ImageResolver
+   * @param service the id, name or unique id prefix of the service
+   * @return the tag and the two digests
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
    */
   ImagePin image(String service);
 
-  /** Asynchronous version of {@link #image}; fails if the resolver fails. */
+  /**
+   * Looks up the tag and the digests of a service's image asynchronously. See {@link #image} for
+   * the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes with the tag and the two digests
+   */
   CompletionStage<ImagePin> imageAsync(String service);
 
-  /** One service. */
+  /**
+   * Returns a service by its id or name.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return an immutable snapshot of the service
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   Service get(String service);
 
-  /** All services, by name. */
+  /** {@return all services, sorted by name} */
   List<Service> list();
 
-  /** The tasks of a service, by slot, newest first. */
+  /**
+   * Returns the tasks of a service, including ended tasks that the swarm still keeps.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the tasks, sorted by slot and with the newest task of each slot first
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   List<Task> tasks(String service);
 
   /**
-   * Where clients reach a published TCP port of a service, such as {@code http://127.1.0.2:8080}:
-   * on a node that is ready or, for a port in host mode, on the node of a running task.
+   * Returns an address at which clients can reach a published TCP port of a service, such as {@code
+   * http://127.1.0.2:8080}. The address belongs to a node that is ready. For a port in host mode,
+   * it belongs to the node of a running task.
    *
-   * @param service its id or name; also its name within a stack, if only one stack has it. A slot
-   *     such as {@code web.2} gives the address of the task that is in it now; in an embedded swarm
-   *     its port need not be published
-   * @param port the published port; or the port that the tasks listen on, which also finds a port
-   *     that the swarm has chosen
-   * @return a URI with the scheme {@code http} and no path; clients of other protocols take its
+   * @param service the id or name of the service; the stack's prefix may be omitted if only one
+   *     stack has such a service. A slot such as {@code web.2} selects the current task of that
+   *     slot, whose port does not need to be published in an embedded swarm.
+   * @param port the published port, or the port on which the tasks listen, which is useful if the
+   *     swarm has chosen the published port
+   * @return a URI with the scheme {@code http} and no path; clients of other protocols can use its
    *     host and port
-   * @throws io.swarm4j.model.NotFoundException if the service publishes no such port
-   * @throws io.swarm4j.model.UnavailableException if no node has the port yet
+   * @throws io.swarm4j.model.NotFoundException if there is no such service, or if the service does
+   *     not publish the port
+   * @throws io.swarm4j.model.UnavailableException if the port is not open on any node yet
    */
   default URI uri(String service, int port) {
     throw new UnsupportedOperationException("uri");
   }
 
-  /** The number of running, ready, starting and unhealthy tasks of a service. */
+  /**
+   * Counts the running, ready, starting and unhealthy tasks of a service, and lists its ports that
+   * are not open.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the current health summary
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   ServiceHealth health(String service);
 
-  /** What a service should be, what it is, why the two differ, and what the swarm does about it. */
+  /**
+   * Explains the status of a service. The report gives the service's desired state, its actual
+   * state, why they differ, and what the swarm is doing about the difference.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the status report, whose {@code toString()} is a sentence for users
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   default ServiceAccount explain(String service) {
     throw new UnsupportedOperationException("explain");
   }
 
   /**
-   * Explains a service by a state that the caller has, such as {@link Swarm#knownView()}; never
-   * waits.
+   * Explains the status of a service from a snapshot that the caller supplies. This method never
+   * blocks, so it also works while the swarm has no leader.
+   *
+   * @param service the service
+   * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
+   * @return the status report
    */
   default ServiceAccount explain(Service service, View state) {
     return explain(service.id().toString());
   }
 
   /**
-   * Waits until the service is what its spec says, or cannot become so by itself. It has converged
-   * when its tasks run the current spec, answer at their published ports, and have done so for a
-   * moment, so that code which fails on its first line does not count.
+   * Waits until a service matches its spec, until it can no longer do so without your intervention,
+   * or until the timeout expires.
    *
-   * @throws io.swarm4j.model.UnavailableException if the swarm is closed, also while this method
-   *     waits
+   * <p>A service has converged when its tasks run the current spec, are reachable at their
+   * published ports, and have been running for 300 milliseconds. That delay ensures that a program
+   * which fails immediately does not count. A timeout or a failed update does not cause an
+   * exception, so check the result, or use {@link #awaitConverged} instead.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @return the outcome of the wait
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   @CheckReturnValue
   Convergence await(String service, Duration timeout);
 
-  /** Asynchronous version of {@link #await}. */
+  /**
+   * Waits asynchronously for a service to match its spec. See {@link #await(String, Duration)} for
+   * the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @return a stage that completes with the outcome of the wait
+   */
   @CheckReturnValue
   CompletionStage<Convergence> awaitAsync(String service, Duration timeout);
 
   /**
-   * Like {@link #await(String, Duration)}, with the time that tasks have to run before they count.
+   * Waits for a service to match its spec, with a custom time for which its tasks must have been
+   * running. In all other respects, this method behaves like {@link #await(String, Duration)},
+   * which uses 300 milliseconds.
    *
-   * @param steady how long all tasks have to run; zero returns as soon as they run
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @param steady how long all tasks must have been running; with zero, the wait ends as soon as
+   *     they are ready
+   * @return the outcome of the wait
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   @CheckReturnValue
   default Convergence await(String service, Duration timeout, Duration steady) {
     return await(service, timeout);
   }
 
-  /** Asynchronous version of {@link #await(String, Duration, Duration)}. */
+  /**
+   * Waits asynchronously for a service to match its spec, with a custom time for which its tasks
+   * must have been running. See {@link #await(String, Duration, Duration)} for the details and the
+   * possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @param steady how long all tasks must have been running; with zero, the wait ends as soon as
+   *     they are ready
+   * @return a stage that completes with the outcome of the wait
+   */
   @CheckReturnValue
   default CompletionStage<Convergence> awaitAsync(
       String service, Duration timeout, Duration steady) {
@@ -262,15 +520,29 @@ public interface Services {
   }
 
   /**
-   * Like {@link #await(String, Duration)}, for callers that accept no other outcome.
+   * Waits until a service matches its spec, and throws an exception for any other outcome. {@link
+   * #await(String, Duration)} describes when a service has converged.
    *
-   * @throws ConflictException if the service has not converged; the message explains why
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @return the successful outcome
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws ConflictException if the service has not converged, for example because the timeout has
+   *     expired; the message explains why
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   default Convergence.Converged awaitConverged(String service, Duration timeout) {
     return converged(service, await(service, timeout));
   }
 
-  /** Asynchronous version of {@link #awaitConverged}. */
+  /**
+   * Waits asynchronously until a service matches its spec, and fails for any other outcome. See
+   * {@link #awaitConverged} for the details and the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param timeout how long to wait
+   * @return a stage that completes with the successful outcome
+   */
   default CompletionStage<Convergence.Converged> awaitConvergedAsync(
       String service, Duration timeout) {
     return awaitAsync(service, timeout).thenApply(outcome -> converged(service, outcome));
@@ -284,48 +556,75 @@ public interface Services {
   }
 
   /**
-   * Reads the output of all tasks of a service, old and new, on all nodes, ordered by time.
+   * Reads the output of all current and ended tasks of a service, from all nodes, ordered by time.
    *
-   * <p>{@link Logs#gaps()} names missing output, for example of an unreachable node or of a task
-   * without a node; everything else still arrives. When the swarm forgets a task, its output is
-   * deleted, too. A log that is followed ends when the service is removed and its last task has
-   * ended.
+   * <p>If some output is unavailable, for example because a node is unreachable or a task has no
+   * node, {@link Logs#gaps()} reports it and the other lines still arrive. The output of a task is
+   * deleted when the swarm deletes the task. A query that follows the log ends when the service has
+   * been removed and its last task has ended.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @param query selects the lines, for example {@link LogQuery#ALL} or {@link LogQuery#FOLLOW}
+   * @return an iterator over the lines, which the caller must close
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
    */
   Logs logs(String service, LogQuery query);
 
   /**
-   * Like {@link #logs(String, LogQuery)}, but passes the lines to a receiver.
+   * Passes the output of all tasks of a service to a receiver, in the background. The receiver gets
+   * the lines that {@link #logs(String, LogQuery)} would return.
    *
-   * @param receiver called on a thread of the swarm, one call at a time; one that blocks delays
-   *     only its own lines
-   * @return ends the reading
+   * @param service the id, name or unique id prefix of the service
+   * @param query selects the lines
+   * @param receiver receives the lines on a thread of the swarm, one call at a time; a receiver
+   *     that blocks delays only its own lines
+   * @return a handle that stops the reading when it is closed
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
    */
   AutoCloseable logs(String service, LogQuery query, LogReceiver receiver);
 
   /**
-   * What a service uses, and has used with all tasks that it ever had. Nodes that do not answer
-   * within two seconds are named as missing.
+   * Returns the current resource usage of a service, and the accumulated usage of all tasks that it
+   * has ever had. Nodes that do not respond within two seconds are listed as missing in the report.
+   * See {@code docs/usage.md} in the manual.
    *
-   * @throws io.swarm4j.model.UnavailableException if no manager leads
+   * @param service the id, name or unique id prefix of the service
+   * @return the usage report
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
    */
   default UsageReport usage(String service) {
     throw new UnsupportedOperationException("usage");
   }
 
-  /** Asynchronous version of {@link #usage}. */
+  /**
+   * Collects the resource usage of a service asynchronously. See {@link #usage} for the details and
+   * the possible failures.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return a stage that completes with the usage report
+   */
   default CompletionStage<UsageReport> usageAsync(String service) {
     throw new UnsupportedOperationException("usageAsync");
   }
 
   /**
-   * Opens a TCP connection to a ready task of a service, on any node. The port need not be
-   * published, and the service needs no network. Tasks take turns; if one does not accept, the next
-   * is tried. The bytes pass the leader, so the connection is reset when another manager leads.
+   * Opens a TCP connection to a ready task of a service, on any node. The port does not need to be
+   * published, and the service does not need a network.
    *
-   * @param service as for {@link #uri}; a slot such as {@code web.2} means its task alone
+   * <p>Successive connections are balanced over the tasks. If a task does not accept the
+   * connection, the next task is tried. The data is relayed through the leader, so the connection
+   * is reset when the leader changes.
+   *
+   * @param service the id or name of the service, as for {@link #uri}; a slot such as {@code web.2}
+   *     selects only the task of that slot
    * @param port the port on which the tasks listen
-   * @return a connected socket without a channel; of its options, only the timeout has an effect
-   * @throws java.net.ConnectException if no task is ready or none accepts, with the reasons
+   * @return a connected socket that has no channel; the read timeout is the only socket option that
+   *     has an effect
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   * @throws java.net.ConnectException if no task is ready or no task accepts the connection; the
+   *     message lists the reasons
+   * @throws IOException if another I/O error occurs
    */
   default Socket connect(String service, int port) throws IOException {
     throw new UnsupportedOperationException("connect");

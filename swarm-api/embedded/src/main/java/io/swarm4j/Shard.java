@@ -1,11 +1,19 @@
 package io.swarm4j;
 
-/** The lease on one of a fixed number of parts of a work. Tokens rise for each part. */
+/**
+ * The lease on one shard of a {@linkplain Workers.Builder#sharded sharded worker}, whose work is
+ * divided into a fixed number of parts. The fencing tokens increase separately for each shard.
+ */
 public interface Shard extends Lease {
 
-  /** Which part, from 0 to {@code count() - 1}. */
+  /** {@return the index of this shard, from 0 to {@code count() - 1}} */
   int index();
 
-  /** How many parts there are. Shards with different counts never run at the same time. */
+  /**
+   * Returns the total number of shards. When the number changes, shards with the old number and
+   * shards with the new number never run at the same time.
+   *
+   * @return the number of shards
+   */
   int count();
 }

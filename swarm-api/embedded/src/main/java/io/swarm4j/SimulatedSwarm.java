@@ -19,21 +19,25 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * A whole swarm that is repeatable from a seed: real managers, a simulated network and simulated
- * nodes, all on virtual time.
+ * A deterministic simulation of a whole swarm, for tests. It runs the real managers against a
+ * simulated network and simulated nodes in virtual time, and the same seed always produces the same
+ * run.
  *
  * <pre>{@code
  * try (SimulatedSwarm sim = SimulatedSwarm.builder().managers(3).workers(5).seed(42).start()) {
  *   sim.swarm().services().create(ServiceSpec.of("web", "nginx").withReplicas(3));
  *   sim.faults().at(Duration.ofSeconds(5), InjectedFault.powerOff("w1"));
+ *   sim.pass(Duration.ofSeconds(30));
  *   sim.awaitConverged("web");
  * }
  * }</pre>
  *
- * <p>Time passes only while a call waits, as fast as the machine can compute. The invariants of the
- * engine are checked after each step; the call that waits throws an {@link
- * io.swarm4j.sim.InvariantViolation} if one does not hold. Not thread-safe, but several threads can
- * have a swarm each.
+ * <p>Virtual time advances only while a call waits, and as fast as the machine can compute. The
+ * simulation checks the engine's invariants after each step. If an invariant is violated, the
+ * waiting call throws an {@link io.swarm4j.sim.InvariantViolation}.
+ *
+ * <p>This class is not thread-safe, but several threads can each run their own simulation. See
+ * {@code docs/simulation.md} in the manual.
  */
 public final class SimulatedSwarm implements AutoCloseable {
   private static final Duration TIME_TO_CONVERGE = Duration.ofMinutes(10);
@@ -46,55 +50,74 @@ public final class SimulatedSwarm implements AutoCloseable {
     this.swarm = new Swarm(SimulatedBackend.host(cluster, admission));
   }
 
-  /** Returns a builder for a swarm; by default with one manager and no workers. */
+  /** {@return a new builder, which by default creates a swarm with one manager and no workers} */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The swarm with its usual API. Calls that block in a real swarm let virtual time pass here. */
+  /**
+   * Returns the ordinary API of the simulated swarm. Calls that would block in a real swarm advance
+   * the virtual time instead.
+   *
+   * @return the swarm
+   */
   public Swarm swarm() {
     return swarm;
   }
 
-  /** Faults by script, or drawn from the seed. */
+  /**
+   * {@return the script that injects faults into this simulation, either as specified or at random
+   * from the seed}
+   */
   public FaultScript faults() {
     return cluster.faults();
   }
 
-  /** The network between the machines. */
+  /** {@return the simulated network that connects the machines} */
   public SimulatedNetwork network() {
     return cluster.network();
   }
 
-  /** The simulated machines, runtimes and managers. */
+  /** {@return low-level access to the simulated machines, runtimes and managers} */
   public SimulatedCluster cluster() {
     return cluster;
   }
 
-  /** What has happened so far; the same seed gives the same trace. */
+  /**
+   * {@return the trace of the events so far, which is identical for each run with the same seed}
+   */
   public Trace trace() {
     return cluster.trace();
   }
 
-  /** The seed of this run. */
+  /** {@return the seed from which all random decisions of this simulation are derived} */
   public long seed() {
     return cluster.options().seed();
   }
 
-  /** Lets a span of virtual time pass. */
+  /**
+   * Runs the simulation for a span of virtual time.
+   *
+   * @param span the virtual time to advance
+   * @throws io.swarm4j.sim.InvariantViolation if an invariant of the engine is violated during that
+   *     time
+   */
   public void pass(Duration span) {
     cluster.pass(span);
   }
 
-  /** Virtual time since the start. */
+  /** {@return the virtual time that has elapsed since the simulation started} */
   public Duration elapsed() {
     return cluster.time().elapsed();
   }
 
   /**
-   * Lets time pass until a service is what its spec says, for at most ten minutes.
+   * Runs the simulation until a service matches its spec, for at most ten minutes of virtual time.
    *
-   * @throws AssertionError if it does not, with the cause and the last events
+   * @param service the id, name or unique id prefix of the service
+   * @return the converged service
+   * @throws AssertionError if the service does not converge; the message contains the cause, the
+   *     seed and the latest events
    */
   public Service awaitConverged(String service) {
     Convergence outcome = swarm.services().await(service, TIME_TO_CONVERGE);
@@ -104,7 +127,13 @@ public final class SimulatedSwarm implements AutoCloseable {
     throw failure("service " + service + " did not converge: " + outcome);
   }
 
-  /** Tasks of a service that run and are wanted, by slot. */
+  /**
+   * Returns the tasks of a service that are running and have not been told to stop.
+   *
+   * @param service the id, name or unique id prefix of the service
+   * @return the tasks, sorted by slot
+   * @throws io.swarm4j.model.NotFoundException if there is no such service
+   */
   public List<Task> running(String service) {
     return swarm.services().tasks(service).stream()
         .filter(task -> task.isDesiredAlive() && task.state() == TaskState.RUNNING)
@@ -112,15 +141,21 @@ public final class SimulatedSwarm implements AutoCloseable {
   }
 
   /**
-   * Checks every invariant on the whole state.
+   * Checks all invariants of the engine against the whole current state.
    *
-   * @throws io.swarm4j.sim.InvariantViolation if one does not hold
+   * @throws io.swarm4j.sim.InvariantViolation if an invariant is violated
    */
   public void check() {
     cluster.check();
   }
 
-  /** An error that shows what happened last, and the seed. */
+  /**
+   * Creates an assertion error whose message also contains the seed, the virtual time and the
+   * latest events, so that the failure can be reproduced.
+   *
+   * @param text a description of the failure
+   * @return the error, for the caller to throw
+   */
   public AssertionError failure(String text) {
     return new AssertionError(
         text
@@ -132,67 +167,121 @@ public final class SimulatedSwarm implements AutoCloseable {
             + String.join("\n    ", trace().newest()));
   }
 
+  /** Ends the simulation and closes its swarm. */
   @Override
   public void close() {
     swarm.close();
   }
 
-  /** Configures and starts a simulated swarm. Not thread-safe. */
+  /** Configures and starts a {@link SimulatedSwarm}. A builder is not thread-safe. */
   public static final class Builder {
     private final SimulationOptions.Builder options = SimulationOptions.of(new SimulatedEngine());
     private final List<Admission> admission = new ArrayList<>();
 
     private Builder() {}
 
-    /** Decides everything that is random; 1 by default. */
+    /**
+     * Sets the seed from which all random decisions are derived. The default is 1.
+     *
+     * @param seed the seed
+     * @return this builder
+     */
     public Builder seed(long seed) {
       options.seed(seed);
       return this;
     }
 
-    /** Number of managers, m1, m2, …; they run tasks, too. */
+    /**
+     * Sets the number of manager nodes, which are named m1, m2 and so on. Managers also run tasks.
+     * The default is 1.
+     *
+     * @param count the number of managers, at least 1
+     * @return this builder
+     */
     public Builder managers(int count) {
       options.managers(count);
       return this;
     }
 
-    /** Number of workers, w1, w2, …. */
+    /**
+     * Sets the number of worker nodes, which are named w1, w2 and so on. The default is 0.
+     *
+     * @param count the number of workers
+     * @return this builder
+     */
     public Builder workers(int count) {
       options.workers(count);
       return this;
     }
 
-    /** Settings of the swarm. */
+    /**
+     * Sets the settings of the swarm, such as the heartbeat period. The default is {@link
+     * ClusterSpec#DEFAULT}.
+     *
+     * @param spec the settings
+     * @return this builder
+     */
     public Builder cluster(ClusterSpec spec) {
       options.cluster(spec);
       return this;
     }
 
-    /** How tasks of an image behave. Tasks of other images start at once and run forever. */
+    /**
+     * Defines how the simulated tasks of an image behave. By default, a task starts immediately and
+     * runs forever.
+     *
+     * @param image the name of the image
+     * @param behaviour the delays, exits and failures of the image's tasks
+     * @return this builder
+     */
     public Builder image(String image, SimulatedImage behaviour) {
       options.image(image, behaviour);
       return this;
     }
 
-    /** The resources of each node; 4 CPUs and 16 GiB by default. */
+    /**
+     * Sets the resources that each node offers to tasks. The default is 4 CPUs and 16 GiB of
+     * memory.
+     *
+     * @param resources the resources of one node
+     * @return this builder
+     */
     public Builder nodeResources(Resources resources) {
       options.nodeResources(resources);
       return this;
     }
 
-    /** Adds a link to the chain that every request passes. No virtual time passes while it runs. */
+    /**
+     * Adds an admission hook, which may change or reject every request. Virtual time stands still
+     * while a hook runs.
+     *
+     * @param link the hook, which runs after the hooks that were added before
+     * @return this builder
+     */
     public Builder admission(Admission link) {
       admission.add(Objects.requireNonNull(link, "link"));
       return this;
     }
 
-    /** Number of trace lines to show when something fails; 200 by default. */
+    /**
+     * Sets how many of the latest trace lines are kept and shown when something fails. The default
+     * is 200.
+     *
+     * @param lines the number of lines
+     * @return this builder
+     */
     public Builder keptTrace(int lines) {
       options.keptTrace(lines);
       return this;
     }
 
-    /** Starts the swarm, and returns when it has a leader and all nodes are ready. */
+    /**
+     * Starts the simulation, and runs it until the swarm has a leader and all nodes are ready.
+     *
+     * @return the running simulation, which the caller must close
+     * @throws io.swarm4j.model.InvalidSpecException if there is no manager, or if a count is
+     *     negative
+     */
     public SimulatedSwarm start() {
       return new SimulatedSwarm(SimulatedCluster.start(options.build()), admission);
     }

@@ -6,23 +6,28 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * The outcome of waiting for a stack, which has converged when all its services have.
+ * The outcome of waiting for a stack, as {@link Stacks#await} returns it. A stack has converged
+ * when all its services match their specs.
  *
- * @param services the outcome of each service, by its name, in order of names
+ * @param services the outcome for each service, sorted by the name of the service
  */
 public record StackConvergence(Map<String, Convergence> services) {
 
-  /** Keeps the order of the map. */
+  /**
+   * Creates an outcome with an unmodifiable copy of the map that preserves its order.
+   *
+   * @param services the outcome for each service, sorted by the name of the service
+   */
   public StackConvergence {
     services = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(services));
   }
 
-  /** Whether every service is what its spec says. */
+  /** {@return whether every service of the stack matches its spec} */
   public boolean isConverged() {
     return services.values().stream().allMatch(Convergence::isConverged);
   }
 
-  /** Names of the services that are not what their specs say. */
+  /** {@return the names of the services that do not match their specs} */
   public List<String> behind() {
     return services.entrySet().stream()
         .filter(entry -> !entry.getValue().isConverged())
@@ -30,7 +35,7 @@ public record StackConvergence(Map<String, Convergence> services) {
         .toList();
   }
 
-  /** One line for each service. */
+  /** Returns a description for users, with one line for each service. */
   @Override
   public String toString() {
     return services.entrySet().stream()

@@ -16,30 +16,57 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** Stacks: services, networks, secrets and configs that come from one compose file. Thread-safe. */
+/**
+ * Deploys and removes stacks. A stack consists of the services, networks, secrets and configs of
+ * one compose file. Obtain an instance from {@link Swarm#stacks()}.
+ *
+ * <pre>{@code
+ * swarm.stacks().deploy("shop", Path.of("shop.yml"));
+ * swarm.stacks().awaitConverged("shop", Duration.ofMinutes(1));
+ * swarm.stacks().remove("shop");
+ * }</pre>
+ *
+ * <p>A deployment is stored completely or not at all. Implementations are thread-safe. See {@code
+ * docs/compose.md} in the manual.
+ */
 public interface Stacks {
 
   /**
-   * Creates or updates a stack from a compose file. Only what has changed in the file changes in
-   * the swarm, and nothing is stored if the file has an error.
+   * Creates or updates a stack from a compose file, without waiting for its tasks to start. Only
+   * the objects that have changed in the file are updated, and services that are no longer in the
+   * file keep running. If the file has an error, nothing is stored.
    *
-   * @throws io.swarm4j.model.InvalidSpecException with file, line, column and remedy of every fault
+   * @param name the name of the stack, which becomes the prefix of its objects' names
+   * @param composeFile the path of the compose file
+   * @return a summary of what was created and updated
+   * @throws io.swarm4j.model.InvalidSpecException if the file has errors; the message gives the
+   *     file, line, column and remedy for each error
    */
   Deployment deploy(String name, Path composeFile);
 
   /**
-   * The same with options, such as the stack's name and variables. Errors of the file are reported
-   * together with those that only the swarm can find, such as missing external secrets.
+   * Creates or updates a stack from a compose file that is read with the given options. Errors in
+   * the file are reported together with errors that only the swarm can detect, such as a missing
+   * external secret.
    *
-   * @throws io.swarm4j.model.InvalidSpecException with file, line, column and remedy of every fault
+   * @param composeFile the path of the compose file
+   * @param options the name of the stack, the variables for interpolation, and other options
+   * @return a summary of what was created and updated
+   * @throws io.swarm4j.model.InvalidSpecException if the file has errors; the message gives the
+   *     file, line, column and remedy for each error
    */
   Deployment deploy(Path composeFile, ComposeOptions options);
 
   /**
-   * The same for the text of a compose file, such as one that a customer has sent. The text is
-   * {@linkplain ComposeOptions.Builder#selfContained self-contained}: it can name no file.
+   * Creates or updates a stack from the text of a compose file, such as a file that a customer has
+   * submitted. The text is always read as {@linkplain ComposeOptions.Builder#selfContained
+   * self-contained}, so it cannot refer to files on this machine.
    *
-   * @throws io.swarm4j.model.InvalidSpecException with line, column and remedy of every fault
+   * @param text the content of the compose file
+   * @param options the name of the stack, the variables for interpolation, and other options
+   * @return a summary of what was created and updated
+   * @throws io.swarm4j.model.InvalidSpecException if the text has errors; the message gives the
+   *     line, column and remedy for each error
    */
   default Deployment deployText(String text, ComposeOptions options) {
     ComposeOptions confined = options.toBuilder().selfContained(true).build();
@@ -47,66 +74,144 @@ public interface Stacks {
   }
 
   /**
-   * Creates or updates a stack that was read before, and keeps services that are no longer in it.
+   * Creates or updates a stack that has already been parsed. Services that are no longer part of
+   * the stack keep running.
+   *
+   * @param stack the parsed stack, for example from {@link ComposeFile}
+   * @return a summary of what was created and updated
+   * @throws io.swarm4j.model.InvalidSpecException if the swarm rejects an object of the stack as
+   *     invalid
    */
   default Deployment deploy(Stack stack) {
     return deploy(stack, Leftovers.KEEP);
   }
 
-  /** Creates or updates a stack that was read before. */
+  /**
+   * Creates or updates a stack that has already been parsed, and optionally removes the services
+   * that are no longer part of it.
+   *
+   * @param stack the parsed stack, for example from {@link ComposeFile}
+   * @param leftovers whether to keep or remove the services that are no longer part of the stack
+   * @return a summary of what was created, updated and removed
+   * @throws io.swarm4j.model.InvalidSpecException if the swarm rejects an object of the stack as
+   *     invalid
+   */
   Deployment deploy(Stack stack, Leftovers leftovers);
 
-  /** Asynchronous version of {@link #deploy(Stack, Leftovers)}. */
+  /**
+   * Creates or updates a parsed stack asynchronously. See {@link #deploy(Stack, Leftovers)} for the
+   * details and the possible failures.
+   *
+   * @param stack the parsed stack, for example from {@link ComposeFile}
+   * @param leftovers whether to keep or remove the services that are no longer part of the stack
+   * @return a stage that completes with a summary of what was created, updated and removed
+   */
   CompletionStage<Deployment> deployAsync(Stack stack, Leftovers leftovers);
 
   /**
-   * Removes a stack with everything that belongs to it. Returns when its tasks have ended, except
-   * for those on nodes that are down.
+   * Removes a stack with its services, networks, secrets and configs. Objects that other services
+   * still use are kept. This method blocks until the stack's tasks have stopped, except for tasks
+   * on nodes that are down.
+   *
+   * @param name the name of the stack
+   * @throws io.swarm4j.model.NotFoundException if there is no such stack
+   * @throws io.swarm4j.model.UnavailableException if the tasks have not stopped within one minute;
+   *     call this method again to continue the removal
    */
   void remove(String name);
 
-  /** Asynchronous version of {@link #remove}. */
+  /**
+   * Removes a stack asynchronously. See {@link #remove} for the details and the possible failures.
+   *
+   * @param name the name of the stack
+   * @return a stage that completes when the stack has been removed and its tasks have stopped
+   */
   CompletionStage<Void> removeAsync(String name);
 
-  /** The number of services of each stack, by name of the stack. */
+  /**
+   * {@return the names of all stacks in alphabetical order, each mapped to its number of services}
+   */
   Map<String, Integer> list();
 
   /**
-   * The warnings of the last deployment of each stack, by stack; stacks without warnings are left
-   * out. Warnings are not part of the swarm's state, so this has only deployments by this process.
-   * The live page shows them, so those about a key that may hold a password name only its place.
+   * Returns the warnings from the last deployment of each stack.
+   *
+   * <p>Warnings are not part of the swarm's state, so only deployments by this process are
+   * included. Because the swarm's web dashboard displays these warnings, a warning about a key that
+   * may hold a password gives only the key's location.
+   *
+   * @return the warnings by stack name, without the stacks that have no warnings
    */
   default Map<String, List<String>> warnings() {
     return Map.of();
   }
 
-  /** The services of a stack, by name. */
+  /**
+   * Returns the services of a stack.
+   *
+   * @param name the name of the stack
+   * @return the services, sorted by name, or an empty list if there is no such stack
+   */
   List<Service> services(String name);
 
-  /** The tasks of a stack's services, by service and slot, newest first. */
+  /**
+   * Returns the tasks of all services of a stack, including ended tasks that the swarm still keeps.
+   *
+   * @param name the name of the stack
+   * @return the tasks, sorted by service and slot and with the newest task of each slot first, or
+   *     an empty list if there is no such stack
+   */
   List<Task> tasks(String name);
 
   /**
-   * Waits until all services of a stack are what their specs say. If one cannot become so, the
-   * others get a few more seconds, and then count as timed out.
+   * Waits until all services of a stack match their specs, or until the timeout expires. If one
+   * service can no longer converge, the wait ends early. The other services then get a few more
+   * seconds before they are reported as timed out.
+   *
+   * @param name the name of the stack
+   * @param timeout how long to wait
+   * @return the outcome for each service
+   * @throws io.swarm4j.model.NotFoundException if there is no such stack
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   @CheckReturnValue
   StackConvergence await(String name, Duration timeout);
 
-  /** Asynchronous version of {@link #await}. */
+  /**
+   * Waits asynchronously for all services of a stack to match their specs. See {@link #await} for
+   * the details and the possible failures.
+   *
+   * @param name the name of the stack
+   * @param timeout how long to wait
+   * @return a stage that completes with the outcome for each service
+   */
   @CheckReturnValue
   CompletionStage<StackConvergence> awaitAsync(String name, Duration timeout);
 
   /**
-   * Like {@link #await}, for callers that accept no other outcome.
+   * Waits until all services of a stack match their specs, and throws an exception for any other
+   * outcome.
    *
-   * @throws ConflictException if a service has not converged; the message explains each of those
+   * @param name the name of the stack
+   * @param timeout how long to wait
+   * @return the successful outcome for each service
+   * @throws io.swarm4j.model.NotFoundException if there is no such stack
+   * @throws ConflictException if a service has not converged; the message explains the status of
+   *     each such service
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   default StackConvergence awaitConverged(String name, Duration timeout) {
     return converged(name, await(name, timeout));
   }
 
-  /** Asynchronous version of {@link #awaitConverged}. */
+  /**
+   * Waits asynchronously until all services of a stack match their specs, and fails for any other
+   * outcome. See {@link #awaitConverged} for the details and the possible failures.
+   *
+   * @param name the name of the stack
+   * @param timeout how long to wait
+   * @return a stage that completes with the successful outcome for each service
+   */
   default CompletionStage<StackConvergence> awaitConvergedAsync(String name, Duration timeout) {
     return awaitAsync(name, timeout).thenApply(outcome -> converged(name, outcome));
   }
@@ -127,28 +232,50 @@ public interface Stacks {
                 .collect(Collectors.joining()));
   }
 
-  /** What happens to services that are no longer in the file of their stack. */
+  /**
+   * Specifies what a deployment does with services that are no longer in the stack's compose file.
+   */
   enum Leftovers {
-    /** They keep running, the default of {@code docker stack deploy}. */
+    /**
+     * Services that are no longer in the file keep running, which is also the default of {@code
+     * docker stack deploy}.
+     */
     KEEP,
-    /** They are removed. */
+    /** Services that are no longer in the file are removed. */
     PRUNE
   }
 
-  /** Reads the output of all services of a stack; see {@link Services#logs(String, LogQuery)}. */
+  /**
+   * Reads the output of all services of a stack, ordered by time. {@link Services#logs(String,
+   * LogQuery)} describes the details.
+   *
+   * @param name the name of the stack
+   * @param query selects the lines
+   * @return an iterator over the lines, which the caller must close
+   * @throws io.swarm4j.model.NotFoundException if there is no such stack
+   */
   Logs logs(String name, LogQuery query);
 
-  /** Like {@link #logs(String, LogQuery)}, but passes the lines to a receiver. */
+  /**
+   * Passes the output of all services of a stack to a receiver, in the background.
+   *
+   * @param name the name of the stack
+   * @param query selects the lines
+   * @param receiver receives the lines on a thread of the swarm, one call at a time
+   * @return a handle that stops the reading when it is closed
+   * @throws io.swarm4j.model.NotFoundException if there is no such stack
+   */
   AutoCloseable logs(String name, LogQuery query, LogReceiver receiver);
 
   /**
-   * What a deployment did.
+   * A summary of the changes that deploying a stack has made.
    *
-   * @param created names of new objects
-   * @param updated names of changed objects
-   * @param unchanged names of unchanged objects
-   * @param removed names of removed services, which are no longer in the file
-   * @param warnings the warnings of the stack, and those of the swarm
+   * @param created the names of the objects that were created
+   * @param updated the names of the objects that were updated
+   * @param unchanged the names of the objects that already matched the file
+   * @param removed the names of the services that were removed because they are no longer in the
+   *     file
+   * @param warnings the warnings from reading the file and from checking it against the swarm
    */
   record Deployment(
       List<String> created,
@@ -157,7 +284,14 @@ public interface Stacks {
       List<String> removed,
       List<String> warnings) {
 
-    /** Without warnings. */
+    /**
+     * Creates a summary without warnings.
+     *
+     * @param created the names of the objects that were created
+     * @param updated the names of the objects that were updated
+     * @param unchanged the names of the objects that already matched the file
+     * @param removed the names of the services that were removed
+     */
     public Deployment(
         List<String> created, List<String> updated, List<String> unchanged, List<String> removed) {
       this(created, updated, unchanged, removed, List.of());

@@ -66,30 +66,50 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A swarm in this JVM: its managers keep services at what their specs say, and its nodes run the
- * tasks.
+ * The entry point to a swarm, which is a group of nodes that run services. The swarm's managers
+ * keep each service in the state that its spec describes, and its nodes run the tasks.
+ *
+ * <p>The {@linkplain #builder() builder} starts a complete swarm inside this JVM:
  *
  * <pre>{@code
- * try (Swarm swarm = Swarm.builder().managers(1).workers(2).image("hello", task -> task.awaitStop()).start()) {
+ * try (Swarm swarm =
+ *     Swarm.builder().managers(1).workers(2).image("hello", task -> task.awaitStop()).start()) {
  *   swarm.services().apply(ServiceSpec.of("web", "hello").withReplicas(3));
  *   swarm.services().awaitConverged("web", Duration.ofSeconds(10));
  * }
  * }</pre>
  *
- * <p>The swarm that a builder starts names and lists what is in the default scope; its {@link
- * #view}, its watches and its {@link #nodes} cover all {@link #scopes}.
+ * <p>For a swarm that spans several processes, obtain an instance from {@code SwarmNode.swarm()}
+ * instead.
  *
- * <p>Thread-safe. A JVM can have several swarms. A swarm installs no hooks or handlers, its threads
- * are daemons with its name, and {@link #close()} leaves nothing behind.
+ * <p>The instance that you start is the operator's API. Its methods look up and list the objects of
+ * the default scope, while its {@link #view}, its watches and its {@link #nodes} cover all {@link
+ * #scopes}. The instance of a named scope is a tenant's API, which is confined to the objects of
+ * that scope.
+ *
+ * <p>This class is thread-safe, and a JVM can run several swarms. A swarm installs no shutdown
+ * hooks or signal handlers, so close it when your program ends. Its threads are daemon threads
+ * whose names contain the name of the swarm. {@link #close()} stops all of them, except for a
+ * task's thread that ignores interrupts.
+ *
+ * <p>See {@code docs/embedding.md} in the manual.
  */
 public final class Swarm implements AutoCloseable {
-  /** What a data directory holds beside the state. */
+  /**
+   * The subdirectory of the data directory that holds the files of tasks rather than the swarm's
+   * state.
+   */
   private static final String TASK_FILES = "runtime";
 
-  /** Reaches all scopes, unless this is the API of one. */
+  /**
+   * The backend with access to all scopes or, if this instance is the API of one scope, to that
+   * scope only.
+   */
   private final Host engine;
 
-  /** Confined to the scope in which this API names and lists things. */
+  /**
+   * The backend that is confined to the scope in which this instance looks up and lists objects.
+   */
   private final Host own;
 
   Swarm(Host engine) {
@@ -98,134 +118,226 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * For other packages of this library.
+   * Wraps an internal backend in the public API.
    *
-   * @deprecated use {@link #builder}
+   * @param host the internal backend
+   * @return the API on that backend
+   * @deprecated This method is intended only for other packages of this library. Use {@link
+   *     #builder} instead.
    */
   @Deprecated
   public static Swarm on(Host host) {
     return new Swarm(host);
   }
 
-  /** Returns a builder for a swarm; by default with one manager and no workers. */
+  /**
+   * {@return a new builder, which by default creates an in-memory swarm with one manager and no
+   * workers}
+   */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The name given to the builder, which is also part of the names of the swarm's threads. */
+  /**
+   * {@return the name that was given to the builder, which also appears in the names of the swarm's
+   * threads}
+   */
   public String name() {
     return engine.options().name();
   }
 
-  /** The scope whose objects this API names and lists; empty for the default scope. */
+  /**
+   * {@return the name of the scope whose objects this instance looks up and lists, or an empty
+   * string for the default scope}
+   */
   public String scope() {
     return engine.scope();
   }
 
-  /** Separates tenants. */
+  /**
+   * {@return the API for creating and managing scopes, which separate tenants}
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   */
   public Scopes scopes() {
     return new ScopesApi(engine.requireOperator("scopes"), Swarm::new);
   }
 
+  /** {@return the API for creating, updating, inspecting and removing services} */
   public Services services() {
     return new ServicesApi(own, own.registry(), false);
   }
 
+  /**
+   * {@return the API for adding, updating, draining and removing nodes}
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   */
   public Nodes nodes() {
     return new NodesApi(engine.requireOperator("nodes"));
   }
 
-  /** What has happened to services, tasks and nodes, and why. */
+  /** {@return the history of what has happened to services, tasks and nodes, and why} */
   public History history() {
     return new HistoryApi(own::view);
   }
 
   /**
-   * Does something on behalf of a user, whom the history then names: {@code swarm.as("alice", () ->
-   * swarm.services().scale("web", 5))}.
+   * Runs code on behalf of a user, so that the history and admission hooks attribute its requests
+   * to that user. This method does not authenticate the user.
    *
-   * @param user the user's name
-   * @param work asks the swarm on the thread on which it is called
+   * <pre>{@code
+   * swarm.as("alice", () -> swarm.services().scale("web", 5));
+   * }</pre>
+   *
+   * @param <T> the type of the result
+   * @param user the name of the user
+   * @param work the code to run on the calling thread; only the requests that it makes on this
+   *     thread are attributed to the user
+   * @return the result of {@code work}
+   * @throws io.swarm4j.model.InvalidSpecException if the name is longer than 128 characters or
+   *     contains control characters
    */
   public <T> T as(String user, Supplier<T> work) {
     return Actor.as(user, work);
   }
 
-  /** Spreads running tasks evenly again. */
+  /**
+   * {@return the API for spreading running tasks evenly over the nodes}
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   */
   public Rebalance rebalance() {
     return new RebalanceApi(engine.requireOperator("rebalancing"));
   }
 
+  /**
+   * {@return the API for inspecting and signalling individual tasks, and for running commands in
+   * them}
+   */
   public Tasks tasks() {
     return new TasksApi(own);
   }
 
+  /** {@return the API for starting, awaiting and cancelling the runs of jobs} */
   public Jobs jobs() {
     return new JobsApi(own);
   }
 
+  /** {@return the API for creating, inspecting and removing networks} */
   public Networks networks() {
     return new NetworksApi(own);
   }
 
+  /** {@return the API for creating, rotating and removing secrets} */
   public Secrets secrets() {
     return new SecretsApi(own);
   }
 
+  /** {@return the API for creating, rotating and removing configs} */
   public Configs configs() {
     return new ConfigsApi(own);
   }
 
-  /** Which node has which volume. */
+  /** {@return the API for listing and releasing the named volumes of all nodes} */
   public SwarmVolumes volumes() {
     return new VolumesApi(own);
   }
 
   /**
-   * The program's own records of a kind, in this scope.
+   * Returns a typed key-value store for the program's own records of one kind, in the scope of this
+   * instance. A kind does not need to be created before it is used.
    *
-   * @param kind 1 to 63 letters, digits, '_', '.' and '-'
+   * @param <T> the type of the values
+   * @param kind the name of the record type, which consists of 1 to 63 letters, digits,
+   *     underscores, dots and hyphens; it must begin with a letter or digit, and must not begin
+   *     with {@code swarm4j.}
+   * @param codec converts the values to bytes and back
+   * @return the records of that kind
+   * @throws io.swarm4j.model.InvalidSpecException if the kind is invalid
    */
   public <T> Records<T> records(String kind, Records.Codec<T> codec) {
     return new RecordsApi<>(own, kind, codec);
   }
 
   /**
-   * Changes records, services and other objects together: all or nothing, and once for each request
-   * id of this scope. An id is kept for 24 hours, unless the swarm has more than 100,000.
+   * Changes records, services and other objects atomically, and at most once for each request id.
    *
-   * <p>{@code work} is called on this thread, and again on a thread of the swarm whenever what it
-   * read has changed before the commit; it must not wait for the swarm. What it throws is thrown
-   * here, and nothing is written.
+   * <pre>{@code
+   * Records<String> apps = swarm.records("app", Records.Codec.TEXT);
+   * swarm.transact(
+   *     "create-wiki",
+   *     tx -> {
+   *       tx.put(apps, "wiki", "wiki:1");
+   *       tx.apply(ServiceSpec.of("wiki", "wiki:1")).ownedBy(apps, "wiki");
+   *     });
+   * }</pre>
    *
-   * <p>If the id was committed before, nothing is written. The content must then be the same: the
-   * calls on the transaction, with their arguments, up to and including the first read. To tell
-   * requests apart that differ only after it, use {@link #transact(String, String, Consumer)}.
+   * <p>The function {@code work} is first called on the calling thread. If anything that it has
+   * read changes before the commit, it is called again on a thread of the swarm. It must therefore
+   * have no side effects, and it must not wait for the swarm. If the function throws an exception,
+   * nothing is written and this method rethrows the exception.
    *
-   * @return the revision of the commit, also when that was an earlier call's
-   * @throws ConflictException if the id was used with other content
-   * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call
+   * <p>If the request id has already been committed in this scope, nothing is written. The repeated
+   * request must then have the same content, which consists of the calls on the transaction and
+   * their arguments, up to and including the first read. To distinguish requests that differ only
+   * after their first read, use {@link #transact(String, String, Consumer)}. The swarm keeps a
+   * request id for 24 hours, or less if it has more than 100,000 ids.
+   *
+   * <p>See {@code docs/records.md} in the manual.
+   *
+   * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
+   * @param work the function that reads and writes through the transaction
+   * @return the revision of the commit, which may be the commit of an earlier call with the same id
+   * @throws ConflictException if the id has already been used for a request with different content
+   * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call with
+   *     the same id
    */
   public long transact(String requestId, Consumer<SwarmTransaction> work) {
     return TransactCall.of(own, requestId, null, work).join();
   }
 
   /**
-   * Like {@link #transact(String, Consumer)}, for a request that says what it is. {@code work} is
-   * not called if the id was committed before.
+   * Changes several objects atomically and at most once, and identifies the request by content that
+   * the caller supplies. If the request id has already been committed, {@code work} is not called.
+   * In all other respects, this method behaves like {@link #transact(String, Consumer)}.
    *
-   * @param content such as the body of an HTTP request; only its hash is stored
+   * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
+   * @param content a text that describes the request, such as the body of an HTTP request; only its
+   *     hash is stored
+   * @param work the function that reads and writes through the transaction
+   * @return the revision of the commit, which may be the commit of an earlier call with the same id
+   * @throws ConflictException if the id has already been used for a request with different content
+   * @throws io.swarm4j.model.UnavailableException if the outcome is unknown; repeat the call with
+   *     the same id
    */
   public long transact(String requestId, String content, Consumer<SwarmTransaction> work) {
     return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work).join();
   }
 
-  /** Asynchronous version of {@link #transact(String, Consumer)}. */
+  /**
+   * Changes several objects atomically and at most once, without waiting for the commit. See {@link
+   * #transact(String, Consumer)} for the details and the possible failures.
+   *
+   * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
+   * @param work the function that reads and writes through the transaction
+   * @return a stage that completes with the revision of the commit
+   */
   public CompletionStage<Long> transactAsync(String requestId, Consumer<SwarmTransaction> work) {
     return TransactCall.of(own, requestId, null, work).start();
   }
 
-  /** Asynchronous version of {@link #transact(String, String, Consumer)}. */
+  /**
+   * Changes several objects atomically and at most once, without waiting for the commit, and
+   * identifies the request by content that the caller supplies. See {@link #transact(String,
+   * String, Consumer)} for the details and the possible failures.
+   *
+   * @param requestId an id of 1 to 255 characters that makes the request safe to repeat
+   * @param content a text that describes the request, such as the body of an HTTP request; only its
+   *     hash is stored
+   * @param work the function that reads and writes through the transaction
+   * @return a stage that completes with the revision of the commit
+   */
   public CompletionStage<Long> transactAsync(
       String requestId, String content, Consumer<SwarmTransaction> work) {
     return TransactCall.of(own, requestId, Objects.requireNonNull(content, "content"), work)
@@ -233,49 +345,77 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Runs a controller for some records whenever the manager of this process leads. Register it in
-   * every process that can lead.
+   * Registers a controller for one kind of records. The controller runs only while the manager of
+   * this process is the leader, so register it in every process that can become the leader.
+   *
+   * @param records the records to reconcile, as returned by {@link #records}
+   * @param controller the code that reconciles the swarm with one record
+   * @return a registration that stops the controller when it is closed
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed
    */
   public Controller.Registration control(Records<?> records, Controller controller) {
     return ControllerHost.start(own, records, controller);
   }
 
+  /** {@return the API for deploying and removing stacks from compose files} */
   public Stacks stacks() {
     return new StacksApi(own);
   }
 
   /**
-   * What the tasks of this scope use and have used, with those of removed services. The swarm that
-   * you started reports on all scopes. See {@link Services#usage}.
+   * Returns the current and accumulated resource usage of all tasks in this scope, including the
+   * tasks of removed services. The operator's instance reports on all scopes. {@link
+   * Services#usage} returns the usage of a single service.
+   *
+   * @return the usage report
+   * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
    */
   public UsageReport usage() {
     return engine.join(usageAsync());
   }
 
-  /** Asynchronous version of {@link #usage}. */
+  /**
+   * Collects the resource usage of all tasks in this scope asynchronously. See {@link #usage} for
+   * the details and the possible failures.
+   *
+   * @return a stage that completes with the usage report
+   */
   public CompletionStage<UsageReport> usageAsync() {
     return new UsageApi(engine).ofScope(engine.equals(own) ? scope() : null);
   }
 
   /**
-   * The record of commands, attachments and refusals in tasks that were requested through this
-   * object.
+   * Returns the audit trail of the requests to run commands in tasks and to attach to tasks,
+   * including rejected requests. The trail covers only the requests that were made through this
+   * process; {@link #auditReport} covers all managers.
+   *
+   * @return the audit trail
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public AuditTrail audit() {
     return engine.requireOperator("the audit trail").options().audit();
   }
 
   /**
-   * The same from all managers, also those in other processes. The report names managers that did
-   * not answer.
+   * Collects the {@linkplain #audit audit trails} of all managers, including managers in other
+   * processes.
    *
-   * @param limit how long to wait for their answers
+   * @param limit how long to wait for the managers to respond
+   * @return the combined report, which also names the managers that did not respond
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public AuditReport auditReport(Duration limit) {
     return engine.waiting().join(auditReportAsync(limit), limit.plusSeconds(5));
   }
 
-  /** Asynchronous version of {@link #auditReport}. */
+  /**
+   * Collects the audit trails of all managers asynchronously. See {@link #auditReport} for the
+   * details and the possible failures.
+   *
+   * @param limit how long to wait for the managers to respond
+   * @return a stage that completes with the combined report, which also names the managers that did
+   *     not respond
+   */
   public CompletionStage<AuditReport> auditReportAsync(Duration limit) {
     return engine
         .requireOperator("the audit trail")
@@ -288,12 +428,21 @@ public final class Swarm implements AutoCloseable {
                     new AuditReport(List.of(audit().part(name())), List.of())));
   }
 
-  /** Resolves image tags to digests. */
+  /**
+   * {@return the resolver that the swarm uses to resolve image tags to digests, which is {@link
+   * ImageResolver#NONE} by default}
+   */
   public ImageResolver imageResolver() {
     return engine.options().registry();
   }
 
-  /** What this process has done for the swarm; cheap enough to be read every few seconds. */
+  /**
+   * Returns statistics of the work that this process has done for the swarm. This method is cheap
+   * enough to be called every few seconds.
+   *
+   * @return the current statistics
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   */
   public Counts counts() {
     Path directory = engine.requireOperator("the swarm's counts").options().dataDirectory();
     return new Counts(
@@ -303,15 +452,21 @@ public final class Swarm implements AutoCloseable {
         directory == null ? 0 : Folders.size(directory, TASK_FILES));
   }
 
-  /** Finds and repairs differences between the intended and the actual network configuration. */
+  /**
+   * {@return the API for finding and repairing differences between the intended and the actual
+   * network configuration}
+   *
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
+   */
   public Doctor doctor() {
     return new DoctorApi(engine.requireOperator("the doctor"));
   }
 
   /**
-   * Injects partitions, latency, crashes and power failures.
+   * {@return the API for injecting partitions, latency, crashes and power failures}
    *
-   * @throws ConflictException unless the swarm was started with {@link Builder#faults}
+   * @throws ConflictException if fault injection was not enabled with {@link Builder#faults}
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public Faults faults() {
     return engine
@@ -327,78 +482,122 @@ public final class Swarm implements AutoCloseable {
                         + " or use the FaultScript of a simulated swarm"));
   }
 
-  /** The swarm's source of time, threads and randomness. */
+  /** {@return the swarm's source of time, threads and randomness} */
   public Time time() {
     return engine.options().time();
   }
 
   /**
-   * Replaces the swarm's settings, if they are still at the version that the caller has seen.
+   * Replaces the swarm's settings asynchronously, provided that they have not changed since the
+   * caller read them. See {@link #update} for the possible failures.
    *
-   * @param version {@code view().cluster().meta().version()} of what was read
+   * @param version the value of {@code view().cluster().meta().version()} that the caller has read
+   * @param spec the new settings
+   * @return a stage that completes with the cluster object that holds the new settings
    */
   public CompletionStage<Cluster> updateAsync(long version, ClusterSpec spec) {
     return new ClusterApi(engine.requireOperator("the swarm's settings")).update(version, spec);
   }
 
   /**
-   * Blocking version of {@link #updateAsync}.
+   * Replaces the swarm's settings, provided that they have not changed since the caller read them.
    *
-   * @throws io.swarm4j.model.UnavailableException if no manager stores the settings in time
+   * @param version the value of {@code view().cluster().meta().version()} that the caller has read
+   * @param spec the new settings
+   * @return the cluster object that holds the new settings
+   * @throws ConflictException if the cluster object has changed since the caller read it
+   * @throws io.swarm4j.model.InvalidSpecException if the new settings change the data path port
+   * @throws io.swarm4j.model.UnavailableException if no manager commits the settings in time
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    */
   public Cluster update(long version, ClusterSpec spec) {
     return engine.join(updateAsync(version, spec));
   }
 
   /**
-   * Ends an upgrade: all nodes have this version, and none returns to an earlier one. From then on
-   * the swarm may store and send data that only this version understands. Without this call it does
-   * so when a request needs it.
+   * Completes an upgrade by declaring that all nodes run this version and that none will be
+   * downgraded. From then on, the swarm may store and send data that earlier versions do not
+   * understand. If you do not call this method, the swarm completes the upgrade automatically when
+   * a request needs a new feature. See {@code docs/compatibility.md} in the manual.
    *
-   * @throws io.swarm4j.model.ConflictException if some nodes have an earlier version, naming them
+   * @return the cluster object with the raised feature level
+   * @throws ConflictException if some nodes still run an earlier version; the message names them
+   * @throws io.swarm4j.model.PermissionDeniedException if this instance belongs to a tenant's scope
    * @see io.swarm4j.model.FeatureLevel
    */
   public Cluster finishUpgrade() {
     return engine.join(finishUpgradeAsync());
   }
 
-  /** Asynchronous version of {@link #finishUpgrade}. */
+  /**
+   * Completes an upgrade asynchronously. See {@link #finishUpgrade} for the details and the
+   * possible failures.
+   *
+   * @return a stage that completes with the cluster object with the raised feature level
+   */
   public CompletionStage<Cluster> finishUpgradeAsync() {
     return new ClusterApi(engine.requireOperator("the swarm's settings")).finishUpgrade();
   }
 
-  /** The newest committed state, as an immutable snapshot. Getting it is cheap. */
+  /**
+   * Returns an immutable snapshot of the latest committed state. The state is not copied, so this
+   * method is cheap.
+   *
+   * <p>If the managers are separate processes, this method first confirms with the leader that the
+   * snapshot contains every committed write, and may block for that. {@link #knownView()} never
+   * blocks.
+   *
+   * @return the snapshot
+   * @throws io.swarm4j.model.UnavailableException if the managers are separate processes and there
+   *     is no leader
+   */
   public View view() {
     return engine.view();
   }
 
-  /** The newest state that this process knows: never waits, also while no manager leads. */
+  /**
+   * Returns an immutable snapshot of the latest state that this process knows. This method never
+   * blocks, even while the swarm has no leader, but the snapshot may be out of date.
+   *
+   * @return the snapshot
+   */
   public View knownView() {
     return engine.known();
   }
 
-  /** The history of {@link #knownView()}: never waits, also while no manager leads. */
+  /**
+   * Returns the history as far as this process knows it. Like {@link #knownView()}, its methods
+   * never block, even while the swarm has no leader.
+   *
+   * @return the history, which may lack the latest events
+   */
   public History knownHistory() {
     return new HistoryApi(own::known);
   }
 
   /**
-   * Watches committed changes.
+   * Watches the committed changes that follow a revision. If the listener falls so far behind that
+   * the changes are no longer kept, its {@code lost} method is called and the watch ends.
    *
-   * @param after the revision that the caller has seen, usually that of {@link #view()}
-   * @param filter which changes are wanted
-   * @param listener called in order on a thread of the swarm; a slow one delays only itself
-   * @return ends the watch
+   * @param after the last revision that the caller has seen, usually that of {@link #view()}
+   * @param filter selects the changes to deliver
+   * @param listener is called in order on a thread of the swarm; a slow listener delays only its
+   *     own notifications
+   * @return a handle that stops the watch when it is closed
+   * @throws ConflictException if the changes after that revision are no longer kept
    */
   public AutoCloseable watch(long after, Predicate<Change> filter, ChangeFeed.Listener listener) {
     return engine.watches().listen(after, filter, listener);
   }
 
   /**
-   * Watches all committed changes in batches, for a listener that is in no hurry: it is not woken
-   * by each commit.
+   * Watches all committed changes and delivers them in batches. Use this method if latency does not
+   * matter, to avoid waking the listener for every commit.
    *
-   * @param delay how long the first commit of a batch waits for further ones
+   * @param after the last revision that the caller has seen, usually that of {@link #view()}
+   * @param delay how long to collect further commits after the first commit of a batch
+   * @param listener is called in order on a thread of the swarm
+   * @return a handle that stops the watch when it is closed
    * @see #watch(long, Predicate, ChangeFeed.Listener)
    */
   public AutoCloseable watchInBatches(long after, Duration delay, ChangeFeed.Listener listener) {
@@ -406,51 +605,76 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Watches what happens from now on. If events are no longer to be had, as when this manager has
-   * caught up from a snapshot, that is logged, and the watch continues with later ones.
+   * Watches the events that occur from now on, such as the creation of a task or a change to a
+   * service.
    *
-   * @param listener called in order on a thread of the swarm; a slow one delays only itself
-   * @return ends the watch
+   * <p>Events can be missed if the listener is too slow, or if this manager catches up from a
+   * snapshot. In that case a warning is logged, and the watch continues with later events.
+   *
+   * @param listener is called in order on a thread of the swarm; a slow listener delays only its
+   *     own notifications
+   * @return a handle that stops the watch when it is closed
    */
   public AutoCloseable watch(Consumer<SwarmEvent> listener) {
     return watchEvents((event, after) -> listener.accept(event));
   }
 
   /**
-   * Like {@link #watch(Consumer)}, with the state in which each event has left the swarm.
+   * Watches the events that occur from now on, and passes each event together with the state that
+   * resulted from it. In all other respects, this method behaves like {@link #watch(Consumer)}.
    *
-   * @param listener called in order on a thread of the swarm; a slow one delays only itself
-   * @return ends the watch
+   * @param listener is called in order on a thread of the swarm; a slow listener delays only its
+   *     own notifications
+   * @return a handle that stops the watch when it is closed
    */
   public AutoCloseable watchEvents(BiConsumer<SwarmEvent, View> listener) {
     return engine.watches().watch(listener);
   }
 
   /**
-   * Waits until the committed state satisfies a condition.
+   * Waits until the committed state satisfies a condition. The condition is tested at the start and
+   * again whenever the state changes.
    *
-   * @return whether it did in time
+   * @param condition the condition, which may be called on a thread of the swarm
+   * @param timeout how long to wait
+   * @return true if the condition was satisfied, or false if the timeout expired first
+   * @throws io.swarm4j.model.UnavailableException if the swarm is closed before or during the wait
    */
   @CheckReturnValue
   public boolean await(Predicate<View> condition, Duration timeout) {
     return engine.watches().await(condition, timeout);
   }
 
-  /** Asynchronous version of {@link #await}. */
+  /**
+   * Waits asynchronously until the committed state satisfies a condition. See {@link #await} for
+   * the details and the possible failures.
+   *
+   * @param condition the condition, which may be called on a thread of the swarm
+   * @param timeout how long to wait
+   * @return a stage that completes with true if the condition was satisfied, or false if the
+   *     timeout expired first
+   */
   @CheckReturnValue
   public CompletionStage<Boolean> awaitAsync(Predicate<View> condition, Duration timeout) {
     return engine.watches().awaitAsync(condition, timeout);
   }
 
-  /** Addresses at which a node's published ports answer, by host name of the node. */
+  /**
+   * Returns the addresses at which the nodes of an embedded swarm serve published ports.
+   *
+   * @return the IP address of each running node, by host name, or an empty map if the nodes are
+   *     separate processes
+   */
   public Map<String, String> nodeAddresses() {
     return engine.nodes().nodeAddresses();
   }
 
   /**
-   * The address of the name server for each network in use, by name of the network: port 53 of the
-   * network's gateway address, or 10053 where port 53 needs a privilege. A program that asks from
-   * the address of a task sees the names on all networks of that task.
+   * Returns the address of the DNS server of each network that is in use. The server listens on the
+   * network's gateway address, on port 53 or, if that port requires privileges, on port 10053. A
+   * query from the address of a task can resolve the names on all networks of that task.
+   *
+   * @return the address of each DNS server, by network name
    */
   public Map<String, InetSocketAddress> nameServers() {
     Map<String, InetSocketAddress> byName = new TreeMap<>();
@@ -469,16 +693,18 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Published ports that should be open but are not, with the node and the cause; normally empty.
-   * {@link Services#health} returns those of one service.
+   * Returns the published ports that should be open but are not, each with its node and the cause.
+   * {@link Services#health} returns the problems of a single service.
+   *
+   * @return the port problems, which is normally an empty list
    */
   public List<PortProblem> portProblems() {
     return engine.network().portProblems();
   }
 
   /**
-   * Ends all tasks, nodes and managers; the same as {@link #close(Duration)} with 15 s. Calls that
-   * wait for something in the swarm end with an {@link io.swarm4j.model.UnavailableException}.
+   * Stops all tasks, nodes and managers, and gives each task at most 15 seconds to stop. See {@link
+   * #close(Duration)} for the details.
    */
   @Override
   public void close() {
@@ -486,21 +712,32 @@ public final class Swarm implements AutoCloseable {
   }
 
   /**
-   * Ends all tasks, nodes and managers. Tasks end as in a scale-down: they get their stop signal,
-   * and are killed after their grace period.
+   * Stops all tasks, nodes and managers, with a limit on how long tasks may take to stop. Tasks are
+   * stopped as in a scale-down. They receive their stop signal, and are killed after their grace
+   * period. Calls that are still waiting for the swarm fail with an {@link
+   * io.swarm4j.model.UnavailableException}.
    *
-   * <p>Can be called more than once, takes a limited time, and leaves no thread, timer, port or
-   * process, even if the caller is interrupted. On a thread of the swarm itself, such as that of a
-   * task or watcher, it returns at once and continues in the background.
+   * <p>This method can be called more than once, and it takes a bounded time. Even if the caller is
+   * interrupted, it leaves no timer, port or process behind, and no thread except a task's thread
+   * that ignores interrupts. Such a thread is named in the log. When called on one of the swarm's
+   * own threads, such as that of a task or a watch listener, this method returns immediately and
+   * closing continues in the background.
    *
-   * @param limit longest grace period, whatever the services say
+   * <p>Closing the instance of a scope has no effect. To stop a {@code SwarmNode}, close the node
+   * rather than its swarm.
+   *
+   * @param limit the longest grace period for any task, even if its service specifies a longer one
+   * @throws io.swarm4j.model.InvalidSpecException if the limit is negative
    */
   public void close(Duration limit) {
     Check.of("Swarm").duration(limit, "limit").orThrow();
     engine.close(limit);
   }
 
-  /** Whether both are ways to the same manager. */
+  /**
+   * Returns whether the other object is a {@code Swarm} that gives access to the same manager and
+   * the same scopes.
+   */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Swarm swarm && swarm.engine == engine;
@@ -511,7 +748,26 @@ public final class Swarm implements AutoCloseable {
     return System.identityHashCode(engine);
   }
 
-  /** Configures and starts a swarm. Not thread-safe. */
+  /**
+   * Configures and starts a swarm whose nodes all run in this JVM.
+   *
+   * <pre>{@code
+   * try (Swarm swarm =
+   *     Swarm.builder()
+   *         .name("orders")
+   *         .managers(3)
+   *         .node(new NodeOptions("edge", NodeRole.WORKER, Map.of("zone", "north")))
+   *         .dataDirectory(Path.of("data"))
+   *         .image("web", task -> task.awaitStop())
+   *         .start()) {
+   *   swarm.services().apply(ServiceSpec.of("web", "web"));
+   * }
+   * }</pre>
+   *
+   * <p>By default, the swarm has one manager and no workers, keeps its state in memory, and runs
+   * tasks as Java code in this JVM. Most settings are validated by {@link #start}. A builder is not
+   * thread-safe. See {@code docs/embedding.md} in the manual.
+   */
   public static final class Builder {
     private static final int BLOCK_PREFIX = 16;
 
@@ -539,110 +795,218 @@ public final class Swarm implements AutoCloseable {
 
     private Builder() {}
 
-    /** Name of the swarm, which is also part of the names of its threads. */
+    /**
+     * Sets the name of the swarm, which also appears in the names of its threads. The default is
+     * {@code swarm}.
+     *
+     * @param newName the name, which must not be blank
+     * @return this builder
+     */
     public Builder name(String newName) {
       name = Objects.requireNonNull(newName, "name");
       return this;
     }
 
-    /** Number of manager nodes, named m1, m2, …; they run tasks, too. */
+    /**
+     * Sets the number of manager nodes, which are named m1, m2 and so on. Managers also run tasks.
+     * The default is 1.
+     *
+     * @param count the number of managers, which may be 0 only if {@link #node} adds a manager
+     * @return this builder
+     */
     public Builder managers(int count) {
       managers = count;
       return this;
     }
 
-    /** Number of worker nodes, named w1, w2, …. */
+    /**
+     * Sets the number of worker nodes, which are named w1, w2 and so on. The default is 0.
+     *
+     * @param count the number of workers
+     * @return this builder
+     */
     public Builder workers(int count) {
       workers = count;
       return this;
     }
 
-    /** One more node, with name, role and labels of its own. */
+    /**
+     * Adds a node with its own name, role and labels, in addition to the numbered managers and
+     * workers.
+     *
+     * @param node the name, role and labels of the node
+     * @return this builder
+     */
     public Builder node(NodeOptions node) {
       extraNodes.add(node);
       return this;
     }
 
-    /** Registers Java code under an image name. */
+    /**
+     * Registers Java code as an image. Each task of a service with that image runs the code on its
+     * own thread in this JVM.
+     *
+     * @param image the image name that service specs refer to, such as {@code web} or {@code web:2}
+     * @param code the code that each task runs
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
+     *     registered
+     */
     public Builder image(String image, JvmImage code) {
       images.image(image, code);
       return this;
     }
 
-    /** Registers Java code under an image name, with ports, health check and commands. */
+    /**
+     * Registers Java code as an image that also declares ports, commands or health checks.
+     *
+     * @param image the image name that service specs refer to, such as {@code web} or {@code web:2}
+     * @param code the code that each task runs
+     * @param more declares the ports, commands and health checks of the image
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
+     *     registered
+     */
     public Builder image(String image, JvmImage code, Consumer<JvmImages.ImageBuilder> more) {
       images.image(image, code, more);
       return this;
     }
 
-    /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
+    /**
+     * Registers a program as an image, so that each task of the image runs as a separate process.
+     * This requires the artifact {@code swarm-programs}.
+     *
+     * @param image the image name that service specs refer to, such as {@code shop/orders:1}
+     * @param program the program that each task runs
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
+     *     registered for another program
+     */
     public Builder image(String image, Program program) {
       programs.add(image, program);
       return this;
     }
 
     /**
-     * Has the {@link StandIn}s on the class path run the images of a stack for which nothing else
-     * is registered. Needs the artifact {@code swarm-programs}.
+     * Uses locally installed programs as substitutes for the images of a stack. For each image of
+     * the stack that is not otherwise registered, the {@link StandIn} providers on the class path
+     * are asked for a program. This requires the artifact {@code swarm-programs}.
+     *
+     * @param stack the stack whose images need substitutes; this method does not deploy it
+     * @return this builder
      */
     public Builder standIns(Stack stack) {
       programs.addStandIns(stack);
       return this;
     }
 
-    /** Registers images that were built before. */
+    /**
+     * Registers all images of an existing collection of Java images.
+     *
+     * @param more the images to add
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if one of the names is already registered
+     */
     public Builder images(JvmImages more) {
       images.images(more);
       return this;
     }
 
-    /** What runs tasks on every node; by default the Java code registered by {@link #image}. */
+    /**
+     * Sets the runtime that runs the tasks on every node, for example as containers or processes.
+     * By default, tasks run the Java code that was registered with {@link #image(String,
+     * JvmImage)}.
+     *
+     * @param factory creates the runtime of each node
+     * @return this builder
+     */
     public Builder runtime(RuntimeFactory factory) {
       runtime = factory;
       return this;
     }
 
-    /** What runs tasks on one node. Nodes can have different runtimes. */
+    /**
+     * Sets the runtime of one node, so that different nodes can have different runtimes.
+     *
+     * @param node the host name of the node, such as {@code w1}
+     * @param factory creates the runtime of that node
+     * @return this builder
+     */
     public Builder runtime(String node, RuntimeFactory factory) {
       runtimeOf.put(node, factory);
       return this;
     }
 
     /**
-     * One more runtime for every node, beside its Java images or the one of {@link #runtime}. A
-     * task runs on the first that has registered its image, else on one that pulls images.
+     * Adds a runtime to every node, in addition to the node's Java images or the runtime that
+     * {@link #runtime(RuntimeFactory)} has set. A task runs on the first runtime that has
+     * registered the task's image, and otherwise on a runtime that can pull images.
+     *
+     * @param factory creates the additional runtime of each node; it must not supply its own
+     *     {@linkplain RuntimeFactory#network data plane}
+     * @return this builder
      */
     public Builder addRuntime(RuntimeFactory factory) {
       addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
       return this;
     }
 
-    /** Declares workers on every node. Their services exist when {@link #start} returns. */
+    /**
+     * Declares singleton, sharded, scheduled and on-request workers on every node. The services and
+     * jobs of these workers exist when {@link #start} returns.
+     *
+     * @param declared the workers
+     * @return this builder
+     */
     public Builder declare(Workers declared) {
       return declared.specs().isEmpty() ? this : addRuntime(declared);
     }
 
-    /** Source of time, threads and randomness; real time by default. */
+    /**
+     * Sets the swarm's source of time, threads and randomness. The default is real time.
+     *
+     * @param newTime the source of time
+     * @return this builder
+     */
     public Builder time(Time newTime) {
       time = newTime;
       return this;
     }
 
-    /** Settings of a new swarm. Existing data keeps its settings. */
+    /**
+     * Sets the settings of a new swarm, such as the heartbeat period. The default is {@link
+     * ClusterSpec#DEFAULT}, which has Docker's defaults. If the data directory already contains a
+     * swarm, that swarm keeps its stored settings.
+     *
+     * @param spec the settings
+     * @return this builder
+     */
     public Builder cluster(ClusterSpec spec) {
       cluster = spec;
       return this;
     }
 
-    /** How tasks are placed: strategy, and your own filters and scorers. */
+    /**
+     * Sets the strategy, and any custom filters and scorers, that the scheduler uses to place tasks
+     * on nodes. By default, tasks are spread over the nodes.
+     *
+     * @param options the placement options
+     * @return this builder
+     */
     public Builder placement(PlacementOptions options) {
       placement = options;
       return this;
     }
 
     /**
-     * Where the state is kept, encrypted; by default only in memory. Several managers have a folder
-     * each, and replicate their log by Raft. Other files in the directory are left alone.
+     * Sets the directory in which the swarm stores its state, encrypted. By default, the state is
+     * kept only in memory.
+     *
+     * <p>If there are several managers, each gets its own subdirectory, and they replicate their
+     * log with Raft. The swarm does not touch other files in the directory.
+     *
+     * @param directory the data directory
+     * @return this builder
      */
     public Builder dataDirectory(Path directory) {
       dataDirectory = directory;
@@ -650,8 +1014,11 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Whether tasks get addresses, and services balanced ports, on the loopback network; true by
-     * default. There is no network on virtual time.
+     * Sets whether tasks get their own loopback addresses, and services get load-balanced ports.
+     * The default is true. A swarm that runs on virtual time never has a network.
+     *
+     * @param enabled whether to enable networking
+     * @return this builder
      */
     public Builder network(boolean enabled) {
       network = enabled;
@@ -659,61 +1026,103 @@ public final class Swarm implements AutoCloseable {
     }
 
     /**
-     * Addresses for nodes, services and tasks instead of loopback addresses, for tasks on other
-     * machines or in containers. This must be a subnet {@code /16} that is local on this machine
-     * ({@code ip route add local 10.164.0.0/16 dev lo}) and that is routed here from the places
-     * where tasks run.
+     * Sets the subnet from which nodes, services and tasks get their addresses. By default they get
+     * loopback addresses, which tasks in containers or on other machines cannot use.
+     *
+     * <p>The subnet must be local on this machine, for example through {@code ip route add local
+     * 10.164.0.0/16 dev lo}. It must also be routed to this machine from wherever tasks run.
+     *
+     * @param newBlock an IPv4 subnet with a prefix length of 16
+     * @return this builder
      */
     public Builder addresses(Subnet newBlock) {
       block = newBlock;
       return this;
     }
 
-    /** Whether published ports are open on 127.0.0.1 as well as on each node's own address. */
+    /**
+     * Sets whether published ports are also opened on 127.0.0.1, in addition to each node's own
+     * address. The default is false.
+     *
+     * @param enabled whether to open published ports on 127.0.0.1
+     * @return this builder
+     */
     public Builder publishOnLocalhost(boolean enabled) {
       localhost = enabled;
       return this;
     }
 
     /**
-     * Whether {@link Swarm#faults} can be used; false by default. The traffic of tasks then passes
-     * relays, which costs some speed, so this is for tests.
+     * Sets whether faults can be injected through {@link Swarm#faults}. The default is false. With
+     * fault injection, the traffic of tasks passes through relays and is slower, so enable it only
+     * in tests.
+     *
+     * @param enabled whether to enable fault injection, which requires real time
+     * @return this builder
      */
     public Builder faults(boolean enabled) {
       faults = enabled;
       return this;
     }
 
-    /** Adds a link to the chain that every request passes, such as {@link Admission#restricted}. */
+    /**
+     * Adds an admission hook, such as {@link Admission#restricted}, which may change or reject
+     * every request. By default there are no hooks.
+     *
+     * @param link the hook, which runs after the hooks that were added before
+     * @return this builder
+     */
     public Builder admission(Admission link) {
       admission.add(Objects.requireNonNull(link, "link"));
       return this;
     }
 
-    /** Who may run commands in tasks and attach to them; by default everybody. */
+    /**
+     * Sets the policy that decides who may run commands in tasks and attach to tasks. By default,
+     * every caller may do so.
+     *
+     * @param policy the access policy
+     * @return this builder
+     */
     public Builder access(AccessPolicy policy) {
       access = policy;
       return this;
     }
 
     /**
-     * Resolves image tags to digests when specs are stored, so that all tasks run the same image.
-     * By default tags stay as they are. The resolver is not closed with the swarm.
+     * Sets a resolver that pins image tags to digests when a spec is stored, so that all tasks of a
+     * service run the same image. By default, tags are stored unchanged.
+     *
+     * @param resolver the resolver, which the swarm does not close
+     * @return this builder
      */
     public Builder imageResolver(ImageResolver resolver) {
       registry = resolver;
       return this;
     }
 
-    /** How long {@link #start} may take until all nodes are ready. */
+    /**
+     * Sets how long {@link #start} waits for a leader, and then for all nodes to become ready. The
+     * default is 30 seconds.
+     *
+     * @param timeout the time limit for each of the two waits
+     * @return this builder
+     */
     public Builder startTimeout(Duration timeout) {
       startTimeout = timeout;
       return this;
     }
 
     /**
-     * Starts the swarm, and returns when it has a leader and all nodes are ready. If that fails, it
-     * closes everything that it has started.
+     * Starts the swarm, and blocks until it has a leader and all its nodes are ready. If the start
+     * fails, everything that was already started is closed again.
+     *
+     * @return the running swarm, which the caller must close
+     * @throws io.swarm4j.model.InvalidSpecException if a setting is invalid, for example if there
+     *     is no manager or two nodes have the same name
+     * @throws io.swarm4j.model.UnavailableException if the nodes do not become ready in time, if
+     *     the data directory cannot be used, or if programs are registered without the artifact
+     *     {@code swarm-programs}
      */
     public Swarm start() {
       List<NodeOptions> nodes = new ArrayList<>();

@@ -13,105 +13,199 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * Reads and writes that take effect together or not at all; see {@link Swarm#transact} and {@link
- * Controller}. Reads see one snapshot and the transaction's own writes. The writes are carried out
- * in order at the commit, if nothing that was read has changed; a write that is refused there fails
- * the whole transaction. One that would change nothing is skipped.
+ * A set of reads and writes that take effect together or not at all. {@link Swarm#transact} passes
+ * a transaction to its function, and each call of a {@link Controller} receives one.
  *
- * <p>A transaction has at most 1,000 writes, with 1 MiB of values. It is not thread-safe, and ends
- * when the function that got it returns.
+ * <p>Reads see one snapshot of the state together with the transaction's own writes. At the commit,
+ * the writes are applied in order, provided that nothing that was read has changed. If the swarm
+ * rejects one write, the whole transaction fails. A write that would change nothing is skipped.
+ *
+ * <p>A transaction may contain up to 1,000 writes with a total of 1 MiB of values. It is not
+ * thread-safe, and it cannot be used after the function that received it has returned. See {@code
+ * docs/records.md} in the manual.
  */
 public interface SwarmTransaction {
 
-  /** An object that this transaction writes. */
+  /**
+   * A handle to an object that a transaction has written, through which the object can be given an
+   * owner.
+   */
   interface Written {
     /**
-     * Has the object go when a record is removed: a record, service or scope at once, and a
-     * network, secret or config when no service uses it any more. The commit fails if the record
-     * does not exist at this point of the transaction, or if another one owns the object.
+     * Makes a record the owner of the written object, so that removing the record also removes the
+     * object. An owned record, service or scope is removed immediately. An owned network, secret or
+     * config is removed when no service uses it any more.
+     *
+     * <p>The commit fails if the owning record does not exist at this point of the transaction, or
+     * if another record already owns the object.
+     *
+     * @param records the records to which the owner belongs
+     * @param name the name of the owning record
      */
     void ownedBy(Records<?> records, String name);
   }
 
-  /** The value of a record; empty if there is none. */
+  /**
+   * Reads the value of a record.
+   *
+   * @param <T> the type of the value
+   * @param records the records to read from
+   * @param name the name of the record
+   * @return the value, or empty if the record does not exist
+   */
   <T> Optional<T> get(Records<T> records, String name);
 
-  /** All records of a kind, by name. Any change among them conflicts with this transaction. */
+  /**
+   * Reads all records of one kind. A concurrent change to any record of that kind then conflicts
+   * with this transaction.
+   *
+   * @param <T> the type of the values
+   * @param records the records to read
+   * @return an unmodifiable map of the values, sorted by record name
+   */
   <T> SortedMap<String, T> list(Records<T> records);
 
-  /** Creates or replaces a record. */
+  /**
+   * Creates or replaces a record.
+   *
+   * @param <T> the type of the value
+   * @param records the records to write to
+   * @param name the name of the record
+   * @param value the value to store
+   * @return a handle through which the record can be given an owner
+   * @throws io.swarm4j.model.InvalidSpecException if the name is invalid, or if the value cannot be
+   *     encoded in 64 KiB
+   */
   <T> Written put(Records<T> records, String name, T value);
 
-  /** Removes a record, if there is one, and what it owns. */
+  /**
+   * Removes a record and the objects that it owns. This method does nothing if the record does not
+   * exist.
+   *
+   * @param records the records to remove from
+   * @param name the name of the record
+   */
   void remove(Records<?> records, String name);
 
-  /** The service of a name; empty if there is none. */
+  /**
+   * Reads a service by its name.
+   *
+   * @param name the name of the service
+   * @return the service, or empty if it does not exist
+   */
   Optional<Service> service(String name);
 
   /**
-   * Creates or updates a service, as {@link Services#apply(ServiceSpec)} does. In {@link
-   * Swarm#transact}, where each request id is a request of its own, it also tries a release again
-   * that was aborted or rolled back; in a controller it does not.
+   * Creates or updates a service, as {@link Services#apply(ServiceSpec)} does.
+   *
+   * <p>In {@link Swarm#transact}, each request id counts as a new request, so this method also
+   * retries a release that was aborted or rolled back. In a controller, it does not retry such a
+   * release.
+   *
+   * @param spec the desired description of the service
+   * @return a handle through which the service can be given an owner
    */
   Written apply(ServiceSpec spec);
 
   /**
-   * Sets the replicas of a service on behalf of an autoscaler. Applying a spec with the replicas
-   * that the service had before keeps this number, until anything else changes it.
+   * Sets the number of replicas of a service on behalf of an autoscaler. Unlike ordinary scaling,
+   * this is not undone when the program applies its spec with the earlier number of replicas again.
+   * The new number stays until something else changes it.
+   *
+   * @param service the name of a replicated service
+   * @param replicas the new number of replicas
    */
   default void autoscale(String service, int replicas) {
     throw new UnsupportedOperationException("autoscale");
   }
 
-  /** Creates a network. One of that name must have the same spec, because networks never change. */
+  /**
+   * Creates a network unless it already exists. Networks cannot be updated, so the transaction
+   * fails if a network with this name has a different spec.
+   *
+   * @param spec the name and settings of the network
+   * @return a handle through which the network can be given an owner
+   */
   Written apply(NetworkSpec spec);
 
-  /** Creates a secret, or adds a version if the latest one has another spec. */
+  /**
+   * Creates a secret, or adds a version if the latest version has a different spec.
+   *
+   * @param spec the name, content and labels of the secret
+   * @return a handle through which the secret can be given an owner
+   */
   Written apply(SecretSpec spec);
 
-  /** Creates a config, or adds a version if the latest one has another spec. */
+  /**
+   * Creates a config, or adds a version if the latest version has a different spec.
+   *
+   * @param spec the name, content and labels of the config
+   * @return a handle through which the config can be given an owner
+   */
   Written apply(ConfigSpec spec);
 
-  /** Removes the service of a name, if there is one. */
+  /**
+   * Removes a service. This method does nothing if the service does not exist.
+   *
+   * @param name the name of the service
+   */
   void removeService(String name);
 
-  /** Promotes the release that the service of a name holds, as {@link Services#promote} does. */
+  /**
+   * Promotes the held release of a service, as {@link Services#promote} does.
+   *
+   * @param service the name of the service
+   */
   void promote(String service);
 
-  /** Aborts the release that the service of a name holds, as {@link Services#abort} does. */
+  /**
+   * Aborts the held release of a service, as {@link Services#abort} does.
+   *
+   * @param service the name of the service
+   */
   void abort(String service);
 
   /**
    * Starts a run of a job, as {@link Jobs#run} does.
    *
+   * @param job the name of the job
+   * @param parameters the parameters of the run, by name
    * @return the number of the run
    */
   int run(String job, Map<String, String> parameters);
 
   /**
-   * Creates a scope, or changes its quota.
+   * Creates a scope, or replaces the quota of an existing scope.
    *
-   * @throws io.swarm4j.model.PermissionDeniedException in a tenant's transaction
+   * @param name the name of the scope
+   * @param quota the limits of the scope
+   * @return a handle through which the scope can be given an owner
+   * @throws io.swarm4j.model.PermissionDeniedException if this is a tenant's transaction
    */
   Written applyScope(String name, ScopeQuota quota);
 
   /**
-   * The same transaction for the services, networks, secrets and configs of another scope. A {@link
-   * Records} object always means the records of the scope that it came from.
+   * Returns a view of this transaction that reads and writes the services, networks, secrets and
+   * configs of another scope. Records are not affected, because a {@link Records} object always
+   * refers to the scope from which it was obtained.
    *
-   * @throws io.swarm4j.model.PermissionDeniedException in a tenant's transaction
+   * @param scope the name of the scope
+   * @return a view whose writes are committed together with this transaction
+   * @throws io.swarm4j.model.PermissionDeniedException if this is a tenant's transaction and the
+   *     scope is not the tenant's own
    */
   SwarmTransaction in(String scope);
 
-  /** The swarm's time when this attempt began. */
+  /** {@return the swarm's time at the start of the current attempt of this transaction} */
   Instant now();
 
   /**
-   * Has the controller called again for the same record once this much time has passed after the
-   * commit. Of several delays the shortest counts, and an earlier call of the controller cancels
-   * it.
+   * Schedules another call of the controller for the same record, after a delay that starts at the
+   * commit. If this method is called several times, the shortest delay is used. If the controller
+   * is called for the record earlier for another reason, the scheduled call is cancelled.
    *
-   * @throws IllegalStateException unless this is a controller's transaction
+   * @param delay the time between the commit and the next call
+   * @throws IllegalStateException if this transaction does not belong to a controller
    */
   void callAgainAfter(Duration delay);
 }

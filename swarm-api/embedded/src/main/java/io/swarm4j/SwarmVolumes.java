@@ -6,51 +6,85 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The named local volumes of a swarm, and the nodes that have them. Thread-safe.
+ * Lists and releases the named local volumes of all nodes of a swarm. Obtain an instance from
+ * {@link Swarm#volumes()}.
  *
- * <p>A volume outlives tasks, scaling to zero and its service. The next task of a slot runs where
- * the slot's volume is, as {@link io.swarm4j.model.MovePolicy#localData} says.
+ * <p>A volume outlives its tasks and its service, and also survives scaling to zero. The next task
+ * of a slot runs on the node that has the slot's volume, as {@link
+ * io.swarm4j.model.MovePolicy#localData} specifies.
  *
- * <p>You can name a volume by id, by name or by unique id prefix. Where several nodes have a volume
- * of one name, add the node: {@code data@w1}.
+ * <p>Methods identify a volume by its id, its name or a unique prefix of its id. If several nodes
+ * have a volume with the same name, append the node, as in {@code data@w1}.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/volumes.md} in the manual.
  */
 public interface SwarmVolumes {
 
-  /** All volumes, by name and node. */
+  /** {@return all volumes, sorted by name and then by node} */
   List<Volume> list();
 
   /**
-   * One volume.
+   * Returns a volume by its id or name.
    *
-   * @throws io.swarm4j.model.NotFoundException if there is none
-   * @throws io.swarm4j.model.ConflictException if several nodes have one of that name
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return the volume
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   * @throws io.swarm4j.model.ConflictException if several nodes have a volume with this name
    */
   Volume get(String volume);
 
-  /** Where a volume is, whose data it holds, and which tasks use it or wait for it. */
+  /**
+   * Explains which node has a volume, which slots' data the volume holds, and which tasks use it or
+   * are waiting for it.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return the status report
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   */
   Account explain(String volume);
 
   /**
-   * Makes the swarm forget a volume: its slots start afresh on any node, also those that wait for
-   * it now. The data is not deleted; see {@link Nodes#volumes}.
+   * Removes the swarm's record of a volume, so that its slots can start on any node with an empty
+   * volume. This also frees the tasks that are waiting for the volume's node. The data stays on the
+   * node; use {@link #delete} to delete it as well.
    *
-   * @throws io.swarm4j.model.ConflictException if a task uses it, or before {@link
-   *     Swarm#finishUpgrade} in a swarm that an earlier version has created
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   * @throws io.swarm4j.model.ConflictException if a task uses the volume, or if an earlier version
+   *     created the swarm and {@link Swarm#finishUpgrade} has not been called yet
    */
   void release(String volume);
 
-  /** Asynchronous version of {@link #release}. */
+  /**
+   * Removes the swarm's record of a volume asynchronously. See {@link #release} for the details and
+   * the possible failures.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return a stage that completes when the change is committed
+   */
   CompletionStage<Void> releaseAsync(String volume);
 
   /**
-   * The same as {@link #release}, and its node deletes the data: within two heartbeats, or when it
-   * returns. A new task with that volume waits for that there.
+   * {@linkplain #release Releases} a volume and also deletes its data. The volume's node deletes
+   * the data within two heartbeats or, if it is down, when it returns. A new task that mounts the
+   * volume on that node waits until the data has been deleted.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @throws io.swarm4j.model.NotFoundException if there is no such volume
+   * @throws io.swarm4j.model.ConflictException if the volume cannot be released, for example
+   *     because a task uses it
    */
   default void delete(String volume) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }
 
-  /** Asynchronous version of {@link #delete}. */
+  /**
+   * Releases a volume and deletes its data asynchronously. See {@link #delete} for the details and
+   * the possible failures.
+   *
+   * @param volume the id, name, {@code name@node} or unique id prefix of the volume
+   * @return a stage that completes when the change is committed
+   */
   default CompletionStage<Void> deleteAsync(String volume) {
     throw new UnsupportedOperationException("not implemented by " + getClass().getName());
   }

@@ -14,97 +14,210 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The tasks of a swarm. Thread-safe.
+ * Inspects and signals individual tasks, and runs commands in them. Obtain an instance from {@link
+ * Swarm#tasks()}.
  *
- * <p>You can name a task by id, name or unique id prefix. A name is that of a slot: {@code web.1},
- * or for a global service or job {@code agent.w1}, with the host name or id of the node. It means
- * the task that serves in that slot now, or else the slot's newest task. With the task's id at its
- * end, as in logs, a name means that very task.
+ * <pre>{@code
+ * System.out.println(swarm.tasks().explain("web.1"));
+ * ExecResult result = swarm.tasks().exec("web.1", List.of("echo", "hello"), Duration.ofSeconds(10));
+ * }</pre>
+ *
+ * <p>Methods identify a task by its id, its name or a unique prefix of its id. The name of a task
+ * is that of its slot, such as {@code web.1}. For a global service or job, the slot is the host
+ * name or id of the node, as in {@code agent.w1}. A name means the task that is currently running
+ * in the slot, or otherwise the slot's newest task. A name that ends with a task id, as it appears
+ * in logs, means exactly that task.
+ *
+ * <p>Implementations are thread-safe. See {@code docs/observing.md} in the manual.
  */
 public interface Tasks {
 
-  /** One task. */
+  /**
+   * Returns a task by its id or name.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @return an immutable snapshot of the task
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   */
   Task get(String task);
 
-  /** All tasks. A large swarm has very many. */
+  /**
+   * Returns all tasks, including ended tasks that the swarm still keeps. In a large swarm this list
+   * is very long, so consider {@link Services#tasks} instead.
+   *
+   * @return the tasks
+   */
   List<Task> list();
 
   /**
-   * What a task should be, what it is, why the two differ, and what the swarm does about it; and
-   * why each node can run it or not.
+   * Explains the status of a task. The explanation gives the task's desired state, its actual
+   * state, why they differ, and what the swarm is doing about the difference. It also states for
+   * each node whether the node can run the task, and why.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @return the explanation
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
    */
   Explanation explain(String task);
 
   /**
-   * Explains a task by a state that the caller has, such as {@link Swarm#knownView()}; never waits.
+   * Explains the status of a task from a snapshot that the caller supplies. This method never
+   * blocks, so it also works while the swarm has no leader.
+   *
+   * @param task the task
+   * @param state a snapshot of the swarm's state, such as {@link Swarm#knownView()}
+   * @return the explanation
    */
   default Explanation explain(Task task, View state) {
     return explain(task.id().toString());
   }
 
   /**
-   * Kills a task as if it had failed by itself. Its slot gets a new task under the restart policy.
+   * Kills a task as if it had crashed. The service's restart policy decides whether the task is
+   * replaced.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @return a stage that completes when the task has ended
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.ConflictException if the task has not been assigned to a node
    */
   default CompletionStage<Void> kill(String task) {
     return stop(task, Duration.ZERO);
   }
 
   /**
-   * Sends a task its stop signal, and kills it after a grace period. Its slot gets a new task under
-   * the restart policy.
+   * Sends a task its stop signal, and kills the task if it is still running after a grace period.
+   * The service's restart policy decides whether the task is replaced.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param grace how long the task may take to exit before it is killed
+   * @return a stage that completes when the task has ended
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.ConflictException if the task has not been assigned to a node
    */
   CompletionStage<Void> stop(String task, Duration grace);
 
   /**
-   * Sends a signal to a task. Java code receives the signals that it has registered for; otherwise
-   * INT, QUIT and TERM ask it to stop.
+   * Sends a signal to a task. A task that runs as Java code receives the signals for which it has
+   * {@linkplain io.swarm4j.agent.jvm.JvmTask#onSignal registered a hook}. Without a hook, INT, QUIT
+   * and TERM ask such a task to stop.
    *
-   * @param name name of the signal, such as {@code HUP}
+   * @param task the id, name or unique id prefix of the task
+   * @param name the name of the signal, such as {@code HUP}
+   * @return a stage that completes when the signal has been sent
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.ConflictException if the task has not been assigned to a node
    */
   CompletionStage<Void> signal(String task, String name);
 
-  /** Reads the output of a task; see {@link Services#logs(String, LogQuery)}. */
+  /**
+   * Reads the output of a task. {@link Services#logs(String, LogQuery)} describes the details.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param query selects the lines
+   * @return an iterator over the lines, which the caller must close
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   */
   Logs logs(String task, LogQuery query);
 
-  /** Like {@link #logs(String, LogQuery)}, but passes the lines to a receiver. */
+  /**
+   * Passes the output of a task to a receiver, in the background.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param query selects the lines
+   * @param receiver receives the lines on a thread of the swarm, one call at a time
+   * @return a handle that stops the reading when it is closed
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   */
   AutoCloseable logs(String task, LogQuery query, LogReceiver receiver);
 
   /**
-   * Runs a command in a task, on whichever node it is.
+   * Starts a command in a task on any node, and connects the command to the given streams.
    *
-   * <p>Threads of the swarm read and write the streams. They do not close them, and do not
-   * interrupt a read of the input that still waits at the end.
+   * <p>Threads of the swarm read and write the streams. They do not close the streams, and they do
+   * not interrupt a read of the input that is still blocked when the command ends.
    *
-   * @return completes once the command has ended and its output was written; its exit fails with
-   *     {@link io.swarm4j.model.UnavailableException} if the node is unreachable, with {@link
-   *     io.swarm4j.model.ConflictException} if the task does not run or its runtime refuses
-   * @throws io.swarm4j.model.PermissionDeniedException if the access policy does not allow it
+   * <p>The {@link Interaction#exit() exit()} stage of the result completes when the command has
+   * ended and its output has been written. The stage fails with {@link
+   * io.swarm4j.model.UnavailableException} if the node is unreachable, and with {@link
+   * io.swarm4j.model.ConflictException} if the task is not running or its runtime rejects the
+   * command.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param spec the command with its environment, user and terminal settings
+   * @param streams the standard input, output and error of the command
+   * @return a handle to the running command, which kills the command when it is closed
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy or an admission hook
+   *     does not allow the command
    */
   Interaction exec(String task, ExecSpec spec, ExecStreams streams);
 
-  /** Runs a command without a terminal; completes with its exit code. */
+  /**
+   * Starts a command in a task without a terminal. See {@link #exec(String, ExecSpec, ExecStreams)}
+   * for the details and the possible failures.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param command the executable and its arguments
+   * @param streams the standard input, output and error of the command
+   * @return a stage that completes with the exit code of the command
+   */
   default CompletionStage<Integer> exec(String task, List<String> command, ExecStreams streams) {
     return exec(task, ExecSpec.of(command), streams).exit();
   }
 
-  /** Runs a command, waits until it has ended, and returns its output. */
+  /**
+   * Runs a command in a task, waits for it to end, and returns its output. The command gets no
+   * input.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @param command the executable and its arguments
+   * @param timeout how long to wait before the command is killed
+   * @return the exit code and the output; a nonzero exit code does not cause an exception
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.ConflictException if the task is not running or its runtime rejects
+   *     the command
+   * @throws io.swarm4j.model.UnavailableException if the node is unreachable or the timeout expires
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy or an admission hook
+   *     does not allow the command
+   */
   ExecResult exec(String task, List<String> command, Duration timeout);
 
   /**
-   * Connects to the output of a task from now on and, if its spec keeps the input open, to its
-   * input. The task continues when the connection is closed.
+   * Attaches streams to a running task. The streams receive the task's output from now on. They
+   * also supply the task's input if the service's spec keeps standard input open.
    *
-   * @param actor the user who asks, see {@link ExecSpec#actor}
-   * @param stdin whether to pass on input
+   * @param task the id, name or unique id prefix of the task
+   * @param actor the user on whose behalf the request is made, as in {@link ExecSpec#actor}
+   * @param stdin whether to forward input to the task
+   * @param streams the source of the input and the destinations of the output
+   * @return a handle that detaches the streams when it is closed; the task keeps running
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.PermissionDeniedException if the access policy does not allow
+   *     attaching
    */
   Interaction attach(String task, String actor, boolean stdin, ExecStreams streams);
 
-  /** What a task uses, or has used if it has ended; see {@link Services#usage}. */
+  /**
+   * Returns the resource usage of a running task, or the final usage of a task that has ended.
+   * {@link Services#usage} describes the details.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @return the usage report
+   * @throws io.swarm4j.model.NotFoundException if there is no such task
+   * @throws io.swarm4j.model.UnavailableException if the swarm has no leader
+   */
   default UsageReport usage(String task) {
     throw new UnsupportedOperationException("usage");
   }
 
-  /** Asynchronous version of {@link #usage}. */
+  /**
+   * Collects the resource usage of a task asynchronously. See {@link #usage} for the details and
+   * the possible failures.
+   *
+   * @param task the id, name or unique id prefix of the task
+   * @return a stage that completes with the usage report
+   */
   default CompletionStage<UsageReport> usageAsync(String task) {
     throw new UnsupportedOperationException("usageAsync");
   }

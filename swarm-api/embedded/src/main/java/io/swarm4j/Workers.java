@@ -25,22 +25,38 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Work that all copies of an application declare, and that their swarm shares out among them.
+ * A set of background workers that every instance of an application declares, and that the swarm
+ * distributes among those instances. A worker can be a singleton, a set of shards, a scheduled job
+ * or a job that runs on request. Such workers are unrelated to the node role <i>worker</i>.
  *
  * <pre>{@code
  * Workers workers =
  *     Workers.builder()
- *         .singleton("billing", lease -> bill(lease))
- *         .sharded("consume", 16, shard -> consume(shard.index(), shard.count()))
- *         .scheduled("report", "0 30 2 * * *", call -> report())
+ *         .singleton(
+ *             "billing",
+ *             lease -> {
+ *               while (lease.isHeld()) {
+ *                 System.out.println("billing with token " + lease.token());
+ *                 Thread.sleep(1000);
+ *               }
+ *             })
+ *         .sharded("orders", 16, shard -> shard.awaitEnd())
+ *         .scheduled("report", "0 30 2 * * *", call -> System.out.println(call.due()))
+ *         .job("greet", List.of("name"), call -> "hello " + call.parameter("name"))
  *         .build();
- * Swarm swarm = Swarm.builder().declare(workers).start();
+ *
+ * try (Swarm swarm = Swarm.builder().declare(workers).start()) {
+ *   String greeting = swarm.jobs().call("greet", Map.of("name", "Ann"), Duration.ofSeconds(30));
+ * }
  * }</pre>
  *
- * <p>Each worker is a fenced service or job of its name, which runs only on nodes that declare it.
- * The leader creates it, follows the newest declaration, and removes it when no node declares it
- * any more. As a {@link RuntimeFactory} it makes the runtime that declares and runs them on one
- * node. Immutable.
+ * <p>Each worker becomes a service or job with the worker's name, and runs only on the nodes that
+ * declare it. The service is fenced, which means that each slot has at most one task, guarded by a
+ * {@link Lease}. The leader creates the service, updates it to match the newest declaration, and
+ * removes it when no node declares the worker any more.
+ *
+ * <p>As a {@link RuntimeFactory}, this class creates the runtime that announces and runs the
+ * workers on one node. Instances are immutable. See {@code docs/workers.md} in the manual.
  */
 public final class Workers implements RuntimeFactory {
   private final List<ServiceSpec> specs;
@@ -51,12 +67,12 @@ public final class Workers implements RuntimeFactory {
     this.images = images;
   }
 
-  /** Returns a builder without workers. */
+  /** {@return a new builder that has no workers} */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The services and jobs that the workers are, by name. */
+  /** {@return the specs of the services and jobs that implement these workers, sorted by name} */
   public List<ServiceSpec> specs() {
     return specs;
   }
@@ -72,25 +88,49 @@ public final class Workers implements RuntimeFactory {
         .build();
   }
 
-  /** The code of a worker, which has a thread of its own. */
+  /**
+   * The code of a singleton, sharded or scheduled worker. Each task runs the code on its own
+   * thread.
+   *
+   * @param <L> the type of lease that the code receives
+   */
   @FunctionalInterface
   public interface Code<L extends Lease> {
 
-    /** Does the work. An exception is logged, and fails the task. */
+    /**
+     * Does the work for as long as the lease is held.
+     *
+     * @param lease the lease under which the code runs
+     * @throws Exception if the work fails; the exception is logged, and the task fails
+     */
     void run(L lease) throws Exception;
   }
 
-  /** The code of a job that answers its caller. */
+  /**
+   * The code of a worker that runs on request and returns a result to the caller of {@link
+   * Jobs#call}.
+   */
   @FunctionalInterface
   public interface Function {
 
-    /** Returns at most 16 KiB; null stands for an empty string. An exception fails the call. */
+    /**
+     * Handles one call.
+     *
+     * @param call the lease of this run, which provides the caller's parameters
+     * @return the result, which may have up to 16 KiB in UTF-8; null is treated as an empty string
+     * @throws Exception if the work fails; the caller then receives a {@link
+     *     io.swarm4j.model.ConflictException} that contains the error
+     */
     @Nullable String apply(Call call) throws Exception;
   }
 
   /**
-   * Collects workers. A name is a DNS label, as that of any service. Its methods throw an {@link
-   * io.swarm4j.model.InvalidSpecException} for what no swarm would accept. Not thread-safe.
+   * Collects the workers of an application.
+   *
+   * <p>The name of a worker must be a DNS label, like the name of any service, and must be unique
+   * regardless of case. Each method validates its arguments immediately, and throws an {@link
+   * io.swarm4j.model.InvalidSpecException} for a declaration that no swarm would accept. A builder
+   * is not thread-safe.
    */
   public static final class Builder {
     private final Map<String, ServiceSpec> specs = new TreeMap<>();
@@ -100,9 +140,14 @@ public final class Workers implements RuntimeFactory {
     private Builder() {}
 
     /**
-     * The application's version, such as {@code 1.4.0}; what follows the numbers is ignored. Of
-     * different declarations that of the highest version is in force; without versions, the one
-     * that the swarm met last.
+     * Sets the version of the application, which decides whose declaration applies while instances
+     * declare a worker differently. The declaration with the highest version applies. By default
+     * there is no version, and the declaration that the swarm encountered last applies.
+     *
+     * @param newVersion numbers separated by dots, such as {@code 1.4.0}; a suffix such as {@code
+     *     -rc1} is ignored
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the version is malformed
      */
     public Builder version(String newVersion) {
       Check.of("Workers")
@@ -117,45 +162,95 @@ public final class Workers implements RuntimeFactory {
     }
 
     /**
-     * Work that one member does at a time, for as long as its lease is held. When the lease ends,
-     * the thread is interrupted. Code that returns or throws before is started again.
+     * Adds a worker that runs on only one member of the cluster at a time. The code should work for
+     * as long as its lease is held, and its thread is interrupted when the lease ends. If the code
+     * returns or throws an exception earlier, it is restarted, with delays of up to 30 seconds
+     * after repeated failures.
+     *
+     * @param name the name of the worker and of its service
+     * @param code the work to do
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use
      */
     public Builder singleton(String name, Code<Lease> code) {
       return add(WorkerSpecs.singleton(name), WorkerImages.singleton(code));
     }
 
-    /** Work in {@code count} parts that are spread over the members, each like a singleton. */
+    /**
+     * Adds a worker whose work is divided into a fixed number of shards. The shards are spread over
+     * the members of the cluster, and each shard runs like a {@linkplain #singleton singleton}.
+     *
+     * @param name the name of the worker and of its service
+     * @param count the number of shards, from 1 to 1,024
+     * @param code the work to do for one shard
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use, or if
+     *     the count is out of range
+     */
     public Builder sharded(String name, int count, Code<Shard> code) {
       return add(WorkerSpecs.sharded(name, count), WorkerImages.sharded(count, code));
     }
 
-    /** The same as {@link #scheduled(String, String, ZoneId, Code)} in UTC. */
+    /**
+     * Adds a worker that runs on a schedule in the UTC time zone. See {@link #scheduled(String,
+     * String, ZoneId, Code)} for the details.
+     *
+     * @param name the name of the worker and of its job
+     * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
+     *     Spring
+     * @param code the work to do for one run
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use, or if
+     *     the schedule is invalid
+     */
     public Builder scheduled(String name, String cron, Code<Call> code) {
       return scheduled(name, cron, ZoneOffset.UTC, code);
     }
 
     /**
-     * Work that has one run for each due time, one run after the other. Runs that were due during
-     * an outage or an earlier run are made up for, up to 100. A run that throws is not repeated.
+     * Adds a worker that runs once in the cluster for each due time of a schedule. Runs never
+     * overlap. Up to 100 runs that became due during an outage or during an earlier run are
+     * executed afterwards. A run that throws an exception is not retried.
      *
-     * @param cron the five fields of {@code crontab}, or the six of Spring
+     * @param name the name of the worker and of its job
+     * @param cron the schedule, with five fields as in {@code crontab} or with six fields as in
+     *     Spring
+     * @param zone the time zone of the schedule
+     * @param code the work to do for one run
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use, or if
+     *     the schedule is invalid
      */
     public Builder scheduled(String name, String cron, ZoneId zone, Code<Call> code) {
       return add(WorkerSpecs.scheduled(name, cron, zone), WorkerImages.scheduled(code));
     }
 
     /**
-     * Work that runs on {@linkplain Jobs#call request}, by default up to 16 runs at a time.
+     * Adds a worker that runs once for each {@linkplain Jobs#call call}. By default, up to 16 runs
+     * can be active at the same time.
      *
-     * @param parameters the names of the parameters that every call has
+     * @param name the name of the worker and of its job
+     * @param parameters the names of the parameters that every call must supply; a name consists of
+     *     letters, digits, underscores, dots and hyphens, and must not begin with {@code SWARM_}
+     * @param code the function that handles one call
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is invalid or already in use, or if
+     *     a parameter name is invalid
      */
     public Builder job(String name, List<String> parameters, Function code) {
       return add(WorkerSpecs.job(name, parameters), WorkerImages.job(code));
     }
 
     /**
-     * Changes the spec of a worker that was added before, such as its constraints, stop grace
-     * period, restart policy or deadline. Name, image, mode and the fence must stay.
+     * Changes the service spec of a worker that has already been added, for example its
+     * constraints, stop grace period, restart policy or deadline.
+     *
+     * @param name the name of the worker
+     * @param change a function that returns the changed spec; it must not change the name, the
+     *     image or the mode, and the service must stay fenced
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if there is no such worker, or if the function
+     *     changes a part that must stay
      */
     public Builder customize(String name, UnaryOperator<ServiceSpec> change) {
       ServiceSpec spec = specs.get(key(name));
@@ -189,7 +284,7 @@ public final class Workers implements RuntimeFactory {
       return name.toLowerCase(Locale.ROOT);
     }
 
-    /** What was added so far. */
+    /** {@return an immutable set of the workers that have been added so far} */
     public Workers build() {
       return new Workers(
           specs.values().stream().map(spec -> WorkerSpecs.versioned(spec, version)).toList(),

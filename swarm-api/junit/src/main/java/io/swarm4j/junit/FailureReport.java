@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What happened in the real swarm of a test that has failed. Times count from the test's start. */
+/**
+ * A report of what happened in the real (not simulated) swarm of a failed test. All times in the
+ * report are relative to the start of the test.
+ */
 final class FailureReport {
   private static final int SHOWN_HISTORY = 30;
   private static final int SHOWN_LINES = 10;
@@ -31,7 +34,7 @@ final class FailureReport {
 
   private record Line(Instant at, String text) {}
 
-  /** Records the swarm's state and history as they are now. */
+  /** Captures the current state and history of the swarm. */
   FailureReport(Swarm swarm, Instant start, List<Faults.Event> faults, List<?> warnings) {
     this.start = start;
     this.failed = swarm.time().now();
@@ -57,7 +60,7 @@ final class FailureReport {
         + (message.isEmpty() ? "" : " (" + message + ")");
   }
 
-  /** The short form, for the failure itself. */
+  /** Returns the short form of the report, which is attached to the test's exception. */
   String summary(List<List<LogEntry>> logs) {
     StringBuilder text = new StringBuilder("the swarm when the test failed, ");
     text.append(time(failed).strip()).append(" after its start");
@@ -74,7 +77,10 @@ final class FailureReport {
     return text.toString();
   }
 
-  /** Writes the long form. */
+  /**
+   * Writes the full report to a directory, as a timeline, the status explanations and one log file
+   * for each task.
+   */
   void write(Path folder, Throwable failure, List<List<LogEntry>> logs) throws IOException {
     Path ofTasks = Files.createDirectories(folder.resolve("logs"));
     Stream<Line> end = Stream.of(new Line(failed, "FAILED: " + failure));

@@ -19,16 +19,17 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
 
 /**
- * Lets tests that run in parallel, in this JVM or in others, take turns at fixed ports of
- * localhost. A test that gets no turn continues, and reports the port as taken.
+ * Locks the fixed localhost ports of a compose file, so that tests that run in parallel use them
+ * one after another. The locks work within this JVM and across JVMs. A test that cannot acquire a
+ * lock in time continues anyway, and then reports that the port is taken.
  */
 final class FixedPorts implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long MAX_PAUSES = Duration.ofMinutes(10).dividedBy(PAUSE);
 
   /**
-   * The tests of this JVM that have ports, because closing any channel of a file ends all locks of
-   * this JVM on it.
+   * Maps each locked port to the test in this JVM that holds it. File locks alone are not enough,
+   * because closing any channel of a file releases all locks that this JVM has on the file.
    */
   private record Holders(Map<Integer, String> byPort) {}
 
@@ -47,7 +48,10 @@ final class FixedPorts implements AutoCloseable {
             .byPort();
   }
 
-  /** Waits for the turn of a test at the ports of its file. */
+  /**
+   * Blocks until the test has acquired the locks for all fixed published ports of its compose file,
+   * or has given up on them.
+   */
   void acquire(StackFile file, String test) {
     List<Integer> ports =
         file.stack().services().stream()
@@ -64,7 +68,7 @@ final class FixedPorts implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (IOException | OverlappingFileLockException noLock) {
-      // the ports may be free all the same
+      // Continue without the lock, because the ports may be free anyway.
     }
   }
 
@@ -91,7 +95,10 @@ final class FixedPorts implements AutoCloseable {
     }
   }
 
-  /** Returns whether another attempt is to follow. */
+  /**
+   * Waits briefly before the next attempt. Returns false if the attempts are used up or this object
+   * has been closed.
+   */
   private boolean pause(int before) throws InterruptedException {
     return before < MAX_PAUSES && !closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
   }

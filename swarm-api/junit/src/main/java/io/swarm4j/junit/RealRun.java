@@ -15,7 +15,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** A run with a real swarm in this JVM. */
+/** One invocation of a {@link SwarmTest} method with its own real swarm in this JVM. */
 final class RealRun extends SwarmRun<RealSwarm> {
   static final List<Class<?>> TYPES = List.of(Swarm.class, Faults.class);
 
@@ -68,10 +68,13 @@ final class RealRun extends SwarmRun<RealSwarm> {
     context.getExecutionException().ifPresent(failure -> running.explain(failure, context));
   }
 
-  /** Failures before and after the test method are explained, too. */
+  /**
+   * Attaches the failure report again, to cover failures in the {@code BeforeEach} and {@code
+   * AfterEach} methods, and then ends all faults.
+   */
   @Override
   void beforeClose(RealSwarm running, ExtensionContext context) {
     finish(running, context);
-    running.heal(); // reports a fault that has missed a task
+    running.heal(); // This throws if a task was able to bypass a fault.
   }
 }

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.opentest4j.TestAbortedException;
 
-/** The real swarm of a test or class: started, given its stack, and explained after a failure. */
+/**
+ * The real swarm of a test method or test class. This class starts the swarm, deploys the test's
+ * stack, and attaches a report to the exception of a failed test.
+ */
 final class RealSwarm implements AutoCloseable {
   private static final String REPORTS = "swarm4j.reports";
   private static final Pattern INVOCATION = Pattern.compile(":#(\\d+)]$");
@@ -40,7 +43,10 @@ final class RealSwarm implements AutoCloseable {
     this.testStart = swarm.time().now();
   }
 
-  /** A {@link SwarmSetup} can switch them on, too. */
+  /**
+   * Returns the swarm's fault injector, or null if fault injection is disabled. The swarm itself is
+   * asked, because a {@link SwarmSetup} may have enabled fault injection.
+   */
   private static @Nullable Faults faultsOf(Swarm swarm) {
     try {
       return swarm.faults();
@@ -50,9 +56,11 @@ final class RealSwarm implements AutoCloseable {
   }
 
   /**
-   * Starts the swarm, and awaits its stack. A failure of that is explained, and leaves nothing.
+   * Starts the swarm, deploys the test's stack and waits for it to converge. If the stack fails, a
+   * report is attached to the exception and the swarm is closed.
    *
-   * @param users the methods and constructors that may ask for {@link Faults}
+   * @param users the test's methods and constructors; fault injection is enabled if one of them has
+   *     a {@link Faults} parameter
    */
   static RealSwarm start(
       SwarmTest test, ExtensionContext context, Stream<? extends Executable> users) {
@@ -89,26 +97,28 @@ final class RealSwarm implements AutoCloseable {
     return swarm;
   }
 
-  /** A test begins: times in its report count from now. */
+  /** Marks the start of a test, to which the times in its failure report are relative. */
   void testBegins() {
     testStart = swarm.time().now();
   }
 
-  /** Ends all faults. */
   void heal() {
     if (faults != null) {
       faults.heal();
     }
   }
 
-  /** Waits until the swarm has recovered from what earlier tests did. */
+  /** Waits until the stack has converged again after the faults and changes of earlier tests. */
   void awaitRecovery() {
     if (stack != null && swarm.stacks().list().containsKey(stack.options().stackName())) {
       stack.await(swarm);
     }
   }
 
-  /** Adds to a failure what happened in the swarm, once; ends all faults. Never throws. */
+  /**
+   * Attaches a report of what happened in the swarm to a test failure, unless the failure already
+   * has one. This method also ends all faults, and it never throws.
+   */
   void explain(Throwable failure, ExtensionContext context) {
     if (failure instanceof TestAbortedException
         || Stream.of(failure.getSuppressed()).anyMatch(Explanation.class::isInstance)) {
@@ -130,7 +140,10 @@ final class RealSwarm implements AutoCloseable {
     failure.addSuppressed(new Explanation(text));
   }
 
-  /** Nodes that are cut off have to come back for that. */
+  /**
+   * Ends all faults and then reads the logs of the tasks. The faults must end first, because the
+   * logs of an unreachable node cannot be read.
+   */
   private List<List<LogEntry>> readLogs(Throwable failure) {
     try {
       heal();
@@ -161,7 +174,10 @@ final class RealSwarm implements AutoCloseable {
     }
   }
 
-  /** Below Maven's or Gradle's build folder, by class, method and invocation. */
+  /**
+   * Returns the directory for a test's report, which is named after the class, method and
+   * invocation. By default it is inside Maven's or Gradle's build directory.
+   */
   private static Path folder(ExtensionContext context) {
     String build =
         Files.isDirectory(Path.of("build")) && !Files.exists(Path.of("pom.xml"))
@@ -184,7 +200,9 @@ final class RealSwarm implements AutoCloseable {
     }
   }
 
-  /** Carries the report in a failure's stack trace. */
+  /**
+   * A suppressed exception whose message makes the report appear in the stack trace of the failure.
+   */
   private static final class Explanation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

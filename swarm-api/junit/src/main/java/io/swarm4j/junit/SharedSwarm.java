@@ -10,7 +10,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** The swarm of a whole class, which its tests use one after the other. Thread-safe. */
+/**
+ * The real swarm that all tests of one class share. A semaphore makes the tests use the swarm one
+ * after another. This class is thread-safe.
+ */
 final class SharedSwarm {
   private final RealSwarm swarm;
   private final Semaphore turn = new Semaphore(1);
@@ -58,7 +61,10 @@ final class SharedSwarm {
     context.getExecutionException().ifPresent(failure -> swarm.explain(failure, context));
   }
 
-  /** Ends the faults that the test has left. */
+  /**
+   * Reports a failure of the test, ends the faults that the test has left active, and lets the next
+   * test use the swarm.
+   */
   void afterEach(ExtensionContext test) {
     if (user.equals(test.getUniqueId())) {
       try {

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** A run with a simulated swarm that follows from a seed. */
+/**
+ * One invocation of a {@link SwarmTest} method with a simulated swarm that is determined by one
+ * seed.
+ */
 final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
   private final long seed;
 
@@ -63,7 +66,10 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
         () -> running.cluster().time());
   }
 
-  /** Checks once more, or shows what led to the failure. */
+  /**
+   * Checks the invariants a final time if the test has passed. If the test has failed, attaches the
+   * seed and the latest events to the failure.
+   */
   @Override
   void finish(SimulatedSwarm running, ExtensionContext context) {
     Throwable failure = context.getExecutionException().orElse(null);
@@ -78,7 +84,10 @@ final class SimulatedRun extends SwarmRun<SimulatedSwarm> {
             "swarm4j.timeline", String.join("\n", running.trace().newest())));
   }
 
-  /** What happened last in the swarm of a test that failed, and how to see it again. */
+  /**
+   * A suppressed exception whose message lists the latest events in the swarm of a failed test, and
+   * explains how to repeat the run.
+   */
   private static final class Timeline extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Checks the engine's invariants at each change of a swarm, be it simulated or real, until it is
- * closed. Thread-safe.
+ * Checks the engine's invariants after each change to a simulated or real swarm, until the watch is
+ * closed. Create an instance with {@link SwarmAssertions#watchSoundness}. This class is
+ * thread-safe.
  */
 public final class SoundnessWatch implements AutoCloseable {
   private final List<String> breaches = new CopyOnWriteArrayList<>();
@@ -21,15 +22,16 @@ public final class SoundnessWatch implements AutoCloseable {
             Invariants.watcher(SwarmAssertions.invariants(), breaches::add));
   }
 
-  /** What did not hold so far, in words. */
+  /** {@return a description of each invariant violation that has been observed so far} */
   public List<String> breaches() {
     return List.copyOf(breaches);
   }
 
   /**
-   * Ends the watch.
+   * Stops watching the swarm, and fails if a violation was observed.
    *
-   * @throws AssertionError if something did not hold
+   * @throws AssertionError if an invariant was violated while the watch was open
+   * @throws Exception if the underlying watch cannot be closed
    */
   @Override
   public void close() throws Exception {

@@ -23,16 +23,19 @@ import java.util.Set;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 /**
- * The compose file of a test.
+ * The parsed compose file that a {@link SwarmTest} names.
  *
- * @param limit how long its services may take to converge
+ * @param limit how long the services of the stack may take to converge
  */
 record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit) {
 
-  /** Names that say nothing: such a stack is named after its folder, as Docker Compose does. */
+  /**
+   * File names that do not identify a stack. The stack of such a file is named after the file's
+   * directory, as in Docker Compose.
+   */
   private static final Set<String> GENERIC = Set.of("compose", "docker-compose");
 
-  /** The file that a test names; empty if it names none. */
+  /** Reads the compose file that a test names, or returns empty if the test names none. */
   static Optional<StackFile> of(SwarmTest test, Class<?> testClass) {
     if (test.stack().isEmpty()) {
       return Optional.empty();
@@ -57,7 +60,11 @@ record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit)
         new StackFile(file, options, stack, Duration.ofSeconds(test.awaitSeconds())));
   }
 
-  /** Faults of a test end tasks, which then have to come back unless the file says otherwise. */
+  /**
+   * Adapts a stack for use in a test. If the file specifies no restart policy, tasks that a fault
+   * has killed are still replaced. In a real swarm, each service also gets the test label, so that
+   * its error messages hide only secrets.
+   */
   private static Stack forTest(Stack stack, SwarmTest.Kind kind) {
     List<ServiceSpec> services = new ArrayList<>(stack.services());
     services.replaceAll(
@@ -92,7 +99,10 @@ record StackFile(Path file, ComposeOptions options, Stack stack, Duration limit)
         stack.warnings());
   }
 
-  /** Whether it has Compose's meaning. */
+  /**
+   * Checks whether the file was read with the semantics of {@code docker compose} rather than those
+   * of {@code docker stack deploy}.
+   */
   boolean isProject() {
     return stack.services().stream().anyMatch(ComposeProject::includes);
   }

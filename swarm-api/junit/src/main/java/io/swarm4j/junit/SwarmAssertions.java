@@ -12,11 +12,28 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What tests like to claim of a swarm, be it simulated or real. Time passes while they wait. */
+/**
+ * Assertions for tests of simulated and real swarms. In a simulated swarm, virtual time advances
+ * while an assertion waits.
+ *
+ * <pre>{@code
+ * SwarmAssertions.assertConverges(swarm, "web", Duration.ofSeconds(30));
+ * SwarmAssertions.assertSound(swarm);
+ * }</pre>
+ *
+ * <p>See {@code docs/simulation.md} in the manual.
+ */
 public final class SwarmAssertions {
   private SwarmAssertions() {}
 
-  /** A service becomes what its spec says, in time. */
+  /**
+   * Asserts that a service matches its spec within a time limit.
+   *
+   * @param swarm the swarm under test
+   * @param service the id, name or unique id prefix of the service
+   * @param limit how long to wait
+   * @throws AssertionError if the service does not converge in time; the message explains why
+   */
   public static void assertConverges(Swarm swarm, String service, Duration limit) {
     Convergence outcome = swarm.services().await(service, limit);
     if (!outcome.isConverged()) {
@@ -25,7 +42,16 @@ public final class SwarmAssertions {
     }
   }
 
-  /** A service comes to have that many running tasks, in time. */
+  /**
+   * Asserts that a service has exactly the given number of running tasks within a time limit. Tasks
+   * that have been told to stop do not count.
+   *
+   * @param swarm the swarm under test
+   * @param service the id, name or unique id prefix of the service
+   * @param tasks the expected number of running tasks
+   * @param limit how long to wait
+   * @throws AssertionError if the service does not reach that number in time
+   */
   public static void assertRunning(Swarm swarm, String service, int tasks, Duration limit) {
     if (!swarm.await(view -> running(swarm, service).size() == tasks, limit)) {
       throw new AssertionError(
@@ -48,7 +74,15 @@ public final class SwarmAssertions {
         .toList();
   }
 
-  /** A node comes into a state, in time. */
+  /**
+   * Asserts that a node reaches a state within a time limit.
+   *
+   * @param swarm the swarm under test
+   * @param node the id, host name or unique id prefix of the node
+   * @param state the expected state
+   * @param limit how long to wait
+   * @throws AssertionError if the node does not reach the state in time
+   */
   public static void assertNode(Swarm swarm, String node, NodeState state, Duration limit) {
     if (!swarm.await(view -> swarm.nodes().get(node).status().state() == state, limit)) {
       throw new AssertionError(
@@ -63,7 +97,12 @@ public final class SwarmAssertions {
     }
   }
 
-  /** Every invariant of the engine holds in the swarm's current state. */
+  /**
+   * Asserts that the current state of a swarm satisfies all invariants of the engine.
+   *
+   * @param swarm the swarm under test
+   * @throws AssertionError if an invariant is violated
+   */
   public static void assertSound(Swarm swarm) {
     List<String> breaches = Invariants.check(invariants(), swarm.view());
     if (!breaches.isEmpty()) {
@@ -72,8 +111,11 @@ public final class SwarmAssertions {
   }
 
   /**
-   * Checks every invariant of the engine at each change from now on; closing it fails if one did
-   * not hold.
+   * Starts checking all invariants of the engine after each change to a swarm.
+   *
+   * @param swarm the swarm under test
+   * @return a watch that throws an {@link AssertionError} when it is closed if an invariant was
+   *     violated
    */
   public static SoundnessWatch watchSoundness(Swarm swarm) {
     return new SoundnessWatch(swarm);

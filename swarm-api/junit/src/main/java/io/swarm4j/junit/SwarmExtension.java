@@ -18,7 +18,11 @@ import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContextProvider;
 import org.junit.platform.commons.support.AnnotationSupport;
 
-/** Runs a {@link SwarmTest} method once for each of its seeds, and keeps the swarm of a class. */
+/**
+ * The JUnit extension behind {@link SwarmTest}, which registers it automatically. For an annotated
+ * method, the extension creates one invocation for each seed, or a single invocation for a real
+ * swarm. For an annotated class, it manages the swarm that the tests of the class share.
+ */
 public final class SwarmExtension
     implements TestTemplateInvocationContextProvider,
         BeforeAllCallback,
@@ -51,8 +55,8 @@ public final class SwarmExtension
   }
 
   /**
-   * The swarm of the nearest class that asks for one, started at its first use; empty for a method
-   * with a swarm of its own.
+   * Returns the shared swarm of the nearest annotated class, and starts that swarm on first use.
+   * Returns empty for a method that has its own swarm.
    */
   private static Optional<SharedSwarm> shared(ExtensionContext context) {
     return owner(context)
@@ -111,7 +115,7 @@ public final class SwarmExtension
     try {
       own = context.getStore(NAMESPACE).remove(context.getUniqueId(), SharedSwarm.class);
     } catch (RuntimeException neverStarted) {
-      return; // the store repeats the failure of the start, which has been reported
+      return; // The store rethrows the failure of the start, which has already been reported.
     }
     if (own != null) {
       own.afterAll(context);

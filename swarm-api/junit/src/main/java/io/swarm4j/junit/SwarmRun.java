@@ -15,7 +15,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.TestTemplateInvocationContext;
 import org.junit.platform.commons.support.ReflectionSupport;
 
-/** One run of a test with a swarm of its own, which is started with the first parameter. */
+/**
+ * One invocation of a {@link SwarmTest} method with its own swarm. The swarm is started when the
+ * first parameter needs it, or at the latest before the test.
+ */
 abstract class SwarmRun<T extends AutoCloseable>
     implements TestTemplateInvocationContext,
         ParameterResolver,
@@ -44,16 +47,19 @@ abstract class SwarmRun<T extends AutoCloseable>
 
   abstract T start(ExtensionContext context);
 
-  /** What a parameter of each type gets. */
+  /** Returns a supplier of the value for each type of test parameter that this run can provide. */
   abstract Map<Class<?>, Supplier<Object>> parameters(T running);
 
-  /** The types of {@link #parameters}. */
+  /**
+   * Returns the parameter types that this run claims from JUnit. A claimed type that {@link
+   * #parameters} lacks causes a configuration error.
+   */
   abstract List<Class<?>> types();
 
-  /** Called after the test, before its swarm is closed. */
+  /** Called directly after the test method, while the swarm is still running. */
   void finish(T running, ExtensionContext context) throws Exception {}
 
-  /** Called after the methods that follow the test, right before its swarm is closed. */
+  /** Called after the test's {@code AfterEach} methods, immediately before the swarm is closed. */
   void beforeClose(T running, ExtensionContext context) {}
 
   @Override

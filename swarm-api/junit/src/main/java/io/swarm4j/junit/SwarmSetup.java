@@ -4,17 +4,37 @@ import io.swarm4j.SimulatedSwarm;
 import io.swarm4j.Swarm;
 
 /**
- * What a test adds to its swarm before it starts. Implementations have a constructor without
- * parameters.
+ * Customizes the swarm of a {@link SwarmTest} before the swarm starts. Name the implementing class
+ * in {@link SwarmTest#setup}. The class must have a constructor without parameters.
+ *
+ * <pre>{@code
+ * class WebImages implements SwarmSetup {
+ *   public void inJvm(Swarm.Builder builder) {
+ *     builder.image("web", task -> task.awaitStop());
+ *   }
+ * }
+ * }</pre>
+ *
+ * <p>See {@code docs/testing.md} in the manual.
  */
 public interface SwarmSetup {
 
-  /** Adds to a simulated swarm, for example how the tasks of an image behave. */
+  /**
+   * Customizes a simulated swarm, for example to define how the tasks of an image behave. The
+   * default implementation does nothing.
+   *
+   * @param swarm the builder, which already has the node counts and the seed of the test
+   */
   default void simulated(SimulatedSwarm.Builder swarm) {}
 
-  /** Adds to a real swarm, for example the code of an image. */
+  /**
+   * Customizes a real swarm, for example to register the code of an image. The default
+   * implementation does nothing.
+   *
+   * @param swarm the builder, which already has the node counts and the programs of the test
+   */
   default void inJvm(Swarm.Builder swarm) {}
 
-  /** Adds nothing. */
+  /** The default setup, which leaves the swarm unchanged. */
   final class None implements SwarmSetup {}
 }

@@ -10,23 +10,44 @@ import org.junit.jupiter.api.TestTemplate;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * A test that gets a swarm of its own, once for each seed.
+ * Runs a JUnit test with its own swarm, which is either simulated or real.
  *
- * <p>Parameters may be of type {@link io.swarm4j.Swarm} and, if the swarm is simulated, {@link
- * io.swarm4j.SimulatedSwarm}, {@link io.swarm4j.sim.FaultScript} and {@link
- * io.swarm4j.time.VirtualTime}. A simulated swarm lets time pass while the test waits for
- * something, and checks all invariants of the engine after each step and once more at the end. A
- * failure shows what happened last and its seed; {@code -Dswarm4j.seed=N} runs just that one.
+ * <pre>
+ * class WebTest {
+ *   &#64;SwarmTest(managers = 3, workers = 5, seeds = 20)
+ *   void survivesTheLossOfANode(SimulatedSwarm sim, FaultScript faults) {
+ *     sim.swarm().services().create(ServiceSpec.of("web", "nginx").withReplicas(3));
+ *     sim.awaitConverged("web");
  *
- * <p>A real swarm has {@link io.swarm4j.Faults} switched on if a parameter asks for them. A failure
- * shows the faults, the history, what each service lacks and the last lines of each task, and
- * writes them to a folder below {@code target/swarm4j}; {@code -Dswarm4j.reports} names another.
+ *     faults.now(InjectedFault.powerOff("w1"));
+ *     sim.pass(Duration.ofSeconds(30));
  *
- * <p>Tests may run in parallel: nothing is shared between their swarms.
+ *     assertThat(sim.running("web")).hasSize(3);
+ *   }
+ * }
+ * </pre>
  *
- * <p>On a class, this gives one real swarm to all its tests, which are plain {@code @Test} methods
- * and run one after the other. After each of them its faults end, and the next begins when the
- * stack has converged again. Other changes that a test makes remain.
+ * <p>By default the swarm is simulated, and the test runs once for each seed. The test can have
+ * parameters of the types {@link io.swarm4j.Swarm}, {@link io.swarm4j.SimulatedSwarm}, {@link
+ * io.swarm4j.sim.FaultScript} and {@link io.swarm4j.time.VirtualTime}. Virtual time advances while
+ * the test waits for something. All invariants of the engine are checked after each step and again
+ * at the end. A failure shows the latest events and the seed, and {@code -Dswarm4j.seed=N} runs
+ * only that seed.
+ *
+ * <p>With {@code kind = IN_JVM} the swarm is real, and the test can have parameters of the types
+ * {@link io.swarm4j.Swarm} and {@link io.swarm4j.Faults}. Fault injection is enabled if there is a
+ * {@code Faults} parameter. A failure shows the injected faults, the history, the status of each
+ * service and the last output lines of each task. The full report is written to a directory under
+ * {@code target/swarm4j}, or under the directory that {@code -Dswarm4j.reports} names.
+ *
+ * <p>Tests can run in parallel, because their swarms share nothing.
+ *
+ * <p>On a class, this annotation requires {@code kind = IN_JVM} and starts one swarm for all tests
+ * of the class. These tests are plain {@code @Test} methods and run one after another. After each
+ * test its faults are ended, and the next test begins when the stack has converged again. Any other
+ * changes that a test makes remain.
+ *
+ * <p>See {@code docs/testing.md} and {@code docs/simulation.md} in the manual.
  */
 @Target({ElementType.METHOD, ElementType.TYPE, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)
@@ -36,73 +57,155 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(SwarmExtension.class)
 public @interface SwarmTest {
 
-  /** Number of managers, m1, m2, …; they run tasks, too. */
+  /**
+   * The number of manager nodes, which are named m1, m2 and so on. Managers also run tasks.
+   *
+   * @return the number of managers
+   */
   int managers() default 1;
 
-  /** Number of workers, w1, w2, …. */
+  /**
+   * The number of worker nodes, which are named w1, w2 and so on.
+   *
+   * @return the number of workers
+   */
   int workers() default 2;
 
-  /** How many runs there are, each from a seed of its own. */
+  /**
+   * The number of times that a simulated test runs, each time with a different seed.
+   *
+   * @return the number of runs, at least 1
+   */
   int seeds() default 1;
 
-  /** The first seed; the others follow it. */
+  /**
+   * The seed of the first run of a simulated test. Each further run uses the next higher number.
+   *
+   * @return the first seed
+   */
   long firstSeed() default 1;
 
-  /** Simulated on virtual time, or real in this JVM. A real swarm runs once, without a seed. */
+  /**
+   * Whether the swarm is simulated in virtual time or really runs in this JVM. A test with a real
+   * swarm runs once and has no seed.
+   *
+   * @return the kind of swarm
+   */
   Kind kind() default Kind.SIMULATED;
 
-  /** What is added to the swarm before it starts: images, settings. */
+  /**
+   * A class that customizes the swarm before it starts, for example with images or settings.
+   *
+   * @return the setup class, which must have a constructor without parameters
+   */
   Class<? extends SwarmSetup> setup() default SwarmSetup.None.class;
 
   /**
-   * A compose file that is deployed and awaited before the test: a path from the working directory,
-   * or a resource. The stack has the file's name, so {@code shop.yml} has a service {@code
-   * shop_web}; for {@code compose.yml} that of its folder. Its variables come from system
-   * properties and the environment. A file that was written for {@code docker compose} has
-   * Compose's meaning, and its fixed ports are open on localhost.
+   * A compose file to deploy before the test. The test starts when the stack has converged.
+   *
+   * <p>The stack is named after the file, so the service {@code web} in {@code shop.yml} becomes
+   * {@code shop_web}. For {@code compose.yml} and {@code docker-compose.yml}, the stack is named
+   * after the file's directory. Variables in the file come from system properties and the
+   * environment. A file that was written for {@code docker compose} is read with the semantics of
+   * Docker Compose, and its fixed ports are opened on localhost.
+   *
+   * @return a path relative to the working directory, the name of a class path resource outside a
+   *     jar, or an empty string for no stack
    */
   String stack() default "";
 
-  /** The profiles of the {@link #stack} to enable; by default those of {@code COMPOSE_PROFILES}. */
+  /**
+   * The compose profiles to enable in the {@link #stack}. By default, the profiles in the variable
+   * {@code COMPOSE_PROFILES} are enabled.
+   *
+   * @return the names of the profiles
+   */
   String[] profiles() default {};
 
-  /** How long the services of the {@link #stack} may take to converge. */
+  /**
+   * How long the services of the {@link #stack} may take to converge before the test fails.
+   *
+   * @return the time limit in seconds, at least 1
+   */
   int awaitSeconds() default 120;
 
-  /** Programs that a real swarm has as images, beside those that the {@link #stack} names. */
+  /**
+   * Programs to register as images in a real swarm, in addition to the programs that the {@link
+   * #stack} defines. A program given here replaces the stack's program for the same image.
+   *
+   * @return the images
+   */
   Image[] images() default {};
 
   /**
-   * A {@link io.swarm4j.Program} under an image name, by exactly one of {@link #jar}, {@link #main}
-   * and {@link #command}. It needs the artifact {@code swarm-programs}.
+   * Registers a {@link io.swarm4j.Program} as an image of a real swarm. Set exactly one of {@link
+   * #jar}, {@link #main} and {@link #command}. This requires the artifact {@code swarm-programs}.
+   *
+   * <pre>
+   * &#64;SwarmTest(
+   *     kind = SwarmTest.Kind.IN_JVM,
+   *     stack = "shop.yml",
+   *     images = &#64;SwarmTest.Image(name = "orders", jar = "target/orders.jar", ports = 8080))
+   * class ShopTest {
+   *   &#64;Test
+   *   void hasAReadyTask(Swarm swarm) {
+   *     assertThat(swarm.services().health("shop_orders").ready()).isPositive();
+   *   }
+   * }
+   * </pre>
+   *
+   * <p>See {@code docs/testing.md} in the manual.
    */
   @Target({})
   @Retention(RetentionPolicy.RUNTIME)
   @interface Image {
     /**
-     * Such as {@code shop/orders:1}. For the images of the {@link SwarmTest#stack} also the name
-     * without its tag, or the name of a service in the file.
+     * The name of the image, such as {@code shop/orders:1}. For an image of the {@link
+     * SwarmTest#stack}, you can also give the name without its tag, or the name of a service in the
+     * compose file.
+     *
+     * @return the name of the image or service
      */
     String name();
 
-    /** An executable jar, as a path from the working directory. */
+    /**
+     * An executable jar that each task of the image runs.
+     *
+     * @return the path of the jar, relative to the working directory
+     */
     String jar() default "";
 
-    /** A main class on the test's own class path. */
+    /**
+     * A class on the test's class path whose {@code main} method each task of the image runs.
+     *
+     * @return the main class
+     */
     Class<?> main() default void.class;
 
-    /** Any other program, with its arguments. */
+    /**
+     * An arbitrary executable that each task of the image runs.
+     *
+     * @return the executable, followed by its arguments
+     */
     String[] command() default {};
 
-    /** The ports that it listens on once it is ready. */
+    /**
+     * The TCP ports on which the program listens. A task is ready only when it listens on these
+     * ports.
+     *
+     * @return the ports
+     */
     int[] ports() default {};
   }
 
-  /** Kinds of swarms. */
+  /** The kinds of swarm that a test can use. */
   enum Kind {
-    /** {@link io.swarm4j.SimulatedSwarm}: virtual time, simulated tasks. */
+    /** A {@link io.swarm4j.SimulatedSwarm}, which runs in virtual time with simulated tasks. */
     SIMULATED,
-    /** {@link io.swarm4j.Swarm}: real time, tasks are Java code of this JVM or programs. */
+    /**
+     * A real {@link io.swarm4j.Swarm}, which runs in real time and whose tasks are Java code in
+     * this JVM or separate programs.
+     */
     IN_JVM
   }
 }

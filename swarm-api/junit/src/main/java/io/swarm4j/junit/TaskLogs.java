@@ -27,7 +27,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the last lines of each task of a swarm. Thread-safe. */
+/**
+ * Collects the last output lines of each task of a swarm for the failure report. This class is
+ * thread-safe.
+ */
 final class TaskLogs implements AutoCloseable {
   private static final int KEPT_LINES = 2000;
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
@@ -41,7 +44,10 @@ final class TaskLogs implements AutoCloseable {
     this.swarm = swarm;
   }
 
-  /** Keeps lines as they are written: a node that loses power takes its logs with it. */
+  /**
+   * Starts copying the output of all tasks as it is written, because the logs of a node are lost
+   * when a fault powers it off.
+   */
   void follow() {
     streams.own(swarm.watchEvents((event, after) -> followNew(after)));
     followNew(swarm.knownView());
@@ -53,7 +59,8 @@ final class TaskLogs implements AutoCloseable {
         try {
           streams.own(servicesOf(service).logs(service.id().toString(), LogQuery.FOLLOW, followed));
         } catch (SwarmException gone) {
-          // removed already, or the swarm is closed: there is nothing to keep
+          // The service has already been removed or the swarm is closed, so there is no output to
+          // keep.
         }
       }
     }
@@ -63,7 +70,10 @@ final class TaskLogs implements AutoCloseable {
     return (service.scope().isEmpty() ? swarm : swarm.scopes().open(service.scope())).services();
   }
 
-  /** The lines of each task that has written any, by name of the task, oldest task first. */
+  /**
+   * Returns the last lines of each task that has written output. The tasks are sorted by name, and
+   * tasks with the same name are sorted oldest first.
+   */
   List<List<LogEntry>> read() {
     Tails present = new Tails();
     List<CompletableFuture<@Nullable Void>> ends = new ArrayList<>();
@@ -79,7 +89,7 @@ final class TaskLogs implements AutoCloseable {
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (SwarmException | ExecutionException | TimeoutException incomplete) {
-      // what has been followed or read so far is all there is
+      // Use the lines that have been collected so far.
     }
     Map<TaskId, List<LogEntry>> all = followed.copy();
     all.putAll(present.copy());

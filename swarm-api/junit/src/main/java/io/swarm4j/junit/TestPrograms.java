@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
-/** The programs that a test names. */
+/** Collects the programs that a {@link SwarmTest} and its compose file define as images. */
 final class TestPrograms {
   private TestPrograms() {}
 
-  /** By image; one of the annotation takes the place of one of the stack. */
+  /**
+   * Returns the programs of a test by image name. A program in the annotation replaces the compose
+   * file's program for the same image.
+   */
   static Map<String, Program> of(SwarmTest test, Optional<StackFile> stack) {
     Map<String, Program> programs = new LinkedHashMap<>();
     stack.ifPresent(

@@ -1,5 +1,6 @@
 /**
- * Swarms as parameters of JUnit 5 tests, simulated or real. Needs JUnit Jupiter of the test's own.
+ * A JUnit 5 extension that passes a simulated or real swarm to a test as a parameter. The test's
+ * project must supply its own dependency on JUnit Jupiter.
  *
  * <p>Start with {@link io.swarm4j.junit.SwarmTest}.
  */
