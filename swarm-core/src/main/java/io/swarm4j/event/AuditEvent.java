@@ -6,26 +6,35 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a user did, or tried to do, that leaves no trace in the swarm's state. */
+/**
+ * Records an access to a task, such as running a command in it, or an attempt that was denied.
+ * These actions do not change the swarm's state, so they do not appear as a {@link SwarmEvent}.
+ */
 public sealed interface AuditEvent {
 
-  /** When. */
+  /** Returns the time at which the event occurred. */
   Instant at();
 
-  /** On whose behalf; empty for the program that holds the swarm. */
+  /**
+   * Returns the name of the user who accessed the task, or an empty string if the application that
+   * embeds the swarm did.
+   */
   String actor();
 
-  /** The task that was reached for. */
+  /** Returns the id of the task that the user accessed or tried to access. */
   TaskId task();
 
-  /** Name of that task, such as {@code web.4}. */
+  /** Returns the name of the accessed task, such as {@code web.4}. */
   String taskName();
 
   /**
-   * A command was started beside a task.
+   * A user started a command inside a running task, as {@code docker exec} does.
    *
-   * @param session tells what belongs together
-   * @param command the command as asked for, which may hold what should not be shown
+   * @param session the number that links this event to the {@link InteractionEnded} event of the
+   *     same command
+   * @param command the command and its arguments, which may contain passwords or other sensitive
+   *     values
+   * @param tty whether the command has a terminal
    */
   record ExecStarted(
       Instant at,
@@ -40,23 +49,34 @@ public sealed interface AuditEvent {
       command = List.copyOf(command);
     }
 
-    /** Without the command. */
+    /**
+     * Returns a description of this event that omits the command, which may contain sensitive
+     * values.
+     */
     @Override
     public String toString() {
       return RecordText.of(this);
     }
   }
 
-  /** A user has connected to a task. */
+  /**
+   * A user attached to the standard streams of a task, as {@code docker attach} does.
+   *
+   * @param session the number that links this event to the {@link InteractionEnded} event of the
+   *     same connection
+   * @param stdin whether the user's input is forwarded to the task
+   */
   record AttachStarted(
       Instant at, String actor, TaskId task, String taskName, long session, boolean stdin)
       implements AuditEvent {}
 
   /**
-   * A command or connection has ended.
+   * An exec command or an attach connection has finished.
    *
-   * @param exitCode exit code; null if it never ran or was cut off
-   * @param failure why there is no exit code; empty if there is one
+   * @param session the session number of the event that recorded the start
+   * @param exitCode the exit code, or null if the command never ran or the connection was lost
+   * @param failure the reason why there is no exit code, or an empty string if there is an exit
+   *     code
    */
   record InteractionEnded(
       Instant at,
@@ -69,10 +89,10 @@ public sealed interface AuditEvent {
       implements AuditEvent {}
 
   /**
-   * The access policy refused.
+   * The access policy denied a user access to a task.
    *
-   * @param action what was asked for, such as {@code exec}
-   * @param why what the policy said
+   * @param action the requested action, such as {@code exec}
+   * @param why the reason that the policy gave
    */
   record AccessRefused(
       Instant at, String actor, TaskId task, String taskName, String action, String why)

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What all managers have on record, each of what was asked through it.
+ * The combined audit trails of all managers. Each manager records only the requests that were made
+ * through it.
  *
- * @param parts one of each manager that has answered
- * @param missing managers whose part is not there
+ * @param parts the audit trail of each manager that responded
+ * @param missing the managers that did not respond
  */
 public record AuditReport(List<Part> parts, List<Missing> missing) {
   public AuditReport {
@@ -18,7 +19,7 @@ public record AuditReport(List<Part> parts, List<Missing> missing) {
     missing = List.copyOf(missing);
   }
 
-  /** All events, oldest first. */
+  /** Returns the events of all managers that responded, oldest first. */
   public List<AuditEvent> events() {
     return parts.stream()
         .flatMap(part -> part.events().stream())
@@ -26,12 +27,15 @@ public record AuditReport(List<Part> parts, List<Missing> missing) {
         .toList();
   }
 
-  /** Whether every manager has answered. */
+  /** Returns whether every manager responded, so that no manager's events are missing. */
   public boolean isComplete() {
     return missing.isEmpty();
   }
 
-  /** Names the managers whose part is missing; empty if none is. */
+  /**
+   * Returns a warning that names the managers that did not respond, or an empty string if the
+   * report is complete.
+   */
   public String warning() {
     return isComplete()
         ? ""
@@ -40,11 +44,13 @@ public record AuditReport(List<Part> parts, List<Missing> missing) {
   }
 
   /**
-   * A manager's part.
+   * The audit trail of one manager.
    *
-   * @param manager its host name; for managers of one program the name of their swarm
-   * @param since it knows nothing of what was before: it was not running, or has dropped that
-   * @param events oldest first
+   * @param manager the host name of the manager, or the name of the swarm if its managers are
+   *     embedded in one application
+   * @param since the time from which the trail is complete. Before that time the manager was not
+   *     running, or its events have been evicted
+   * @param events the recorded events, oldest first
    */
   public record Part(String manager, Instant since, List<AuditEvent> events) {
     public Part {
@@ -52,7 +58,13 @@ public record AuditReport(List<Part> parts, List<Missing> missing) {
     }
   }
 
-  /** A manager that has not answered, and why. */
+  /**
+   * A manager whose audit trail is missing from the report.
+   *
+   * @param node the id of the manager
+   * @param hostname the host name of the manager
+   * @param why the reason why the manager did not respond
+   */
   public record Missing(NodeId node, String hostname, String why) {
     private String text() {
       return "manager " + hostname + " (" + node + "): " + why;

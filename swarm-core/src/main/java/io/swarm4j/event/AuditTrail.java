@@ -9,13 +9,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last things that users did, in the memory of the manager through which they did it; to keep
- * them all, add a listener. Thread-safe.
+ * Keeps the most recent audit events of one manager in memory. To retain all events, {@linkplain
+ * #listen add a listener} that stores them elsewhere.
+ *
+ * <p>This class is thread-safe.
  */
 public final class AuditTrail {
   private static final Logger LOG = LoggerFactory.getLogger(AuditTrail.class);
 
-  /** Number of events that are kept. */
+  /**
+   * The maximum number of events that a trail keeps. Beyond it, each new event evicts the oldest
+   * one.
+   */
   public static final int KEPT = 10_000;
 
   private final ArrayDeque<AuditEvent> events = new ArrayDeque<>();
@@ -23,15 +28,18 @@ public final class AuditTrail {
   private Instant since;
 
   /**
-   * Begins to record.
+   * Creates an empty audit trail.
    *
-   * @param now nothing is known of what was before
+   * @param now the current time, from which the trail is complete
    */
   public AuditTrail(Instant now) {
     this.since = now;
   }
 
-  /** Adds an event; listeners have seen it when this returns. */
+  /**
+   * Adds an event to the trail, logs it, and notifies all listeners on the calling thread. An
+   * exception from a listener is logged and not rethrown.
+   */
   public void record(AuditEvent event) {
     synchronized (events) {
       if (events.size() == KEPT) {
@@ -43,7 +51,7 @@ public final class AuditTrail {
         "audit={} actor={} task={}",
         event.getClass().getSimpleName(),
         event.actor().isEmpty() ? "-" : event.actor(),
-        event.taskName()); // not the command: it may hold a password
+        event.taskName()); // The command is not logged, because it may contain a password.
     for (Consumer<AuditEvent> listener : listeners) {
       try {
         listener.accept(event);
@@ -53,14 +61,18 @@ public final class AuditTrail {
     }
   }
 
-  /** What is kept, as a manager's part of the whole. */
+  /**
+   * Returns the retained events as this manager's part of an {@link AuditReport}.
+   *
+   * @param manager the name by which the report identifies this manager
+   */
   public AuditReport.Part part(String manager) {
     synchronized (events) {
       return new AuditReport.Part(manager, since, List.copyOf(events));
     }
   }
 
-  /** What is kept, oldest first. */
+  /** Returns a snapshot of the retained events, oldest first. */
   public List<AuditEvent> events() {
     synchronized (events) {
       return List.copyOf(events);
@@ -68,10 +80,11 @@ public final class AuditTrail {
   }
 
   /**
-   * Has all further events told.
+   * Registers a listener for all events that are recorded from now on.
    *
-   * @param listener called on the acting thread; must not block
-   * @return ends that
+   * @param listener the listener, which is called on the thread that records the event and must not
+   *     block
+   * @return a handle that removes the listener when it is closed
    */
   public AutoCloseable listen(Consumer<AuditEvent> listener) {
     listeners.add(listener);

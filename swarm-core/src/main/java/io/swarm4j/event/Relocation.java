@@ -14,20 +14,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The move of a task to another node, as users see it.
+ * Describes the move of a task to another node, for display to users.
  *
- * @param task name of the task, such as {@code web.4}
- * @param from host name of the node that it leaves
- * @param to host name of the node where its successor runs or will run; empty while there is none
- * @param why why it has to leave, such as {@code node w1 is drained}
+ * @param task the name of the task, such as {@code web.4}
+ * @param from the host name of the node that the task leaves
+ * @param to the host name of the node that runs the replacement task, or an empty string while no
+ *     node has been chosen
+ * @param why the reason for the move, such as {@code node w1 is drained}
  */
 @Internal
 public record Relocation(String task, String from, String to, String why) {
 
-  /** The move by which a task comes to its node; null if it did not move. */
+  /**
+   * Returns the move that the given replacement task completes, or null if the task does not
+   * replace a task from another node.
+   */
   public static @Nullable Relocation to(State state, Task successor) {
     Takeover takeover = successor.takeover();
-    boolean isBack = // as when the drain ended before another node was found
+    // The replacement can land on the original node, for example if the drain was cancelled before
+    // another node was found.
+    boolean isBack =
         takeover != null
             && takeover.from().equals(successor.nodeId())
             && !successor.state().isBefore(TaskState.ASSIGNED);
@@ -46,14 +52,19 @@ public record Relocation(String task, String from, String to, String why) {
   }
 
   /**
-   * What to tell of a task beside its state: its error and, if it moves to another node or has done
-   * so, where to and why.
+   * Returns the text to display next to a task's state. The text contains the task's error and, if
+   * the task is moving or has moved, the other node and the reason for the move.
    */
   public static String remark(State state, Task task) {
     return remark(state, task, TaskErrors.forInspection(state, task).err());
   }
 
-  /** The same with that form of its error which the reader may see. */
+  /**
+   * Returns the text to display next to a task's state, which consists of the given error and a
+   * description of the task's move, if there is one.
+   *
+   * @param error the task's error, redacted as the reader's permissions require
+   */
   public static String remark(State state, Task task, String error) {
     Relocation arrival = task.state().isBefore(TaskState.RUNNING) ? to(state, task) : null;
     if (arrival != null && task.isDesiredAlive()) {
@@ -76,7 +87,10 @@ public record Relocation(String task, String from, String to, String why) {
     return error.isEmpty() ? text + ": " + move.why() : error + "; " + text;
   }
 
-  /** The task that takes over from another one on another node, or has done so. */
+  /**
+   * Returns the task that replaces the given task as part of a move to another node, or null if
+   * there is no such task.
+   */
   private static @Nullable Task successor(State state, Task task) {
     if (task.nodeId() == null) {
       return null;
@@ -90,7 +104,7 @@ public record Relocation(String task, String from, String to, String why) {
       if (next.generation() > task.generation()) {
         Takeover takeover = next.takeover();
         if (takeover == null || !takeover.isMove() || !takeover.from().equals(task.nodeId())) {
-          break; // what comes later has another one before it
+          break; // This task and all later ones replace a different predecessor.
         }
         last = next;
       }

@@ -11,21 +11,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that happened, once it is committed.
+ * A committed change to the swarm's state, such as a created service or a failed task.
  *
- * <p>Events follow from committed changes and nothing else, so that every watcher that starts at a
- * revision sees the same ones. The text form of an event, which is likely to be logged, has only
- * the values that are known to be harmless.
+ * <p>Events are derived only from committed changes, so all watchers that start at the same
+ * revision receive the same events. Because events are likely to be logged, their {@code toString}
+ * methods hide every value that might be sensitive.
  */
 public sealed interface SwarmEvent {
 
-  /** Revision of the commit that it belongs to. */
+  /** Returns the revision of the commit that caused this event. */
   long revision();
 
-  /** When the leader made that commit. */
+  /** Returns the time at which the leader made the commit that caused this event. */
   Instant at();
 
-  /** A task was made. */
+  /** A task was created. */
   record TaskCreated(long revision, Instant at, Task task) implements SwarmEvent {
     @Override
     public String toString() {
@@ -33,10 +33,13 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A task's state, desired state, node or reason is another than before. */
+  /**
+   * A task changed, for example its state, its desired state, its node or the reason why it is not
+   * running.
+   */
   record TaskChanged(long revision, Instant at, Task before, Task after) implements SwarmEvent {
 
-    /** Whether it is the state that has changed. */
+    /** Returns whether the task's state changed, as opposed to only its other fields. */
     public boolean isTransition() {
       return before.state() != after.state();
     }
@@ -47,7 +50,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A task was forgotten. */
+  /** The record of a task was deleted from the swarm's state. */
   record TaskDeleted(long revision, Instant at, Task task) implements SwarmEvent {
     @Override
     public String toString() {
@@ -55,7 +58,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A service was made. */
+  /** A service was created. */
   record ServiceCreated(long revision, Instant at, Service service) implements SwarmEvent {
     @Override
     public String toString() {
@@ -63,7 +66,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A service's spec, addresses or roll-out is another than before. */
+  /** A service changed, for example its spec, its addresses or the status of its rolling update. */
   record ServiceChanged(long revision, Instant at, Service before, Service after)
       implements SwarmEvent {
     @Override
@@ -72,7 +75,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A service was removed; its tasks are about to end. */
+  /** A service was removed. Its tasks may still be running, and are about to be stopped. */
   record ServiceRemoved(long revision, Instant at, Service service) implements SwarmEvent {
     @Override
     public String toString() {
@@ -80,7 +83,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A node joined. */
+  /** A node joined the swarm. */
   record NodeJoined(long revision, Instant at, Node node) implements SwarmEvent {
     @Override
     public String toString() {
@@ -88,7 +91,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A node's status, availability, role or labels are other than before. */
+  /** A node changed, for example its status, availability, role or labels. */
   record NodeChanged(long revision, Instant at, Node before, Node after) implements SwarmEvent {
     @Override
     public String toString() {
@@ -96,7 +99,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** A node was removed from the list. */
+  /** A node was removed from the swarm. */
   record NodeRemoved(long revision, Instant at, Node node) implements SwarmEvent {
     @Override
     public String toString() {
@@ -105,8 +108,10 @@ public sealed interface SwarmEvent {
   }
 
   /**
-   * Any other object was made, changed or deleted; exactly one of the two is null for the first and
-   * last.
+   * An object other than a task, service or node was created, changed or deleted.
+   *
+   * @param before the object before the commit, or null if the commit created it
+   * @param after the object after the commit, or null if the commit deleted it
    */
   record ObjectChanged(
       long revision, Instant at, @Nullable StoreObject before, @Nullable StoreObject after)
@@ -117,7 +122,7 @@ public sealed interface SwarmEvent {
     }
   }
 
-  /** What a change of a commit means. */
+  /** Returns the event that describes one of the changes in a commit. */
   static SwarmEvent of(Commit commit, Change change) {
     long revision = commit.revision();
     Instant at = commit.at();

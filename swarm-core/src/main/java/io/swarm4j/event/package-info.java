@@ -1,5 +1,5 @@
 /**
- * What happened in the swarm, as typed events.
+ * Provides typed events for changes to the swarm's state, and the audit trail of access to tasks.
  *
  * <p>Start with {@link io.swarm4j.event.SwarmEvent}, which {@code Swarm.watch} passes to its
  * listener.

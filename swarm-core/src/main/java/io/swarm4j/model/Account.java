@@ -6,15 +6,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a task, service or node should be, what it is, why the two differ, and what the swarm does
- * about it, in words. {@link #toString} writes the sentence that users read everywhere.
+ * A human-readable explanation of the state of a task, service, node or volume. It gives the
+ * desired state, the current state, the reasons for any difference, and the action that the swarm
+ * is taking. {@link #toString} joins these parts into the sentence that is shown to users.
  *
- * @param name what it is called, such as {@code web.4}
- * @param wanted what it should be; empty if {@code present} says so, too
- * @param present what it is
- * @param doing what the swarm does about the difference, or that nothing is left to do
- * @param since since when
- * @param problems why it is not what it should be, and what else is wrong
+ * @param name the name of the object, such as {@code web.4}
+ * @param wanted the desired state, or an empty string if {@code present} already covers it
+ * @param present the current state
+ * @param doing the action that the swarm is taking, or a statement that nothing is left to do
+ * @param since the time at which the current situation began
+ * @param problems the reasons why the object is not in its desired state, and any other problems
  */
 public record Account(
     String name,
@@ -24,11 +25,21 @@ public record Account(
     Instant since,
     List<String> problems) {
 
+  /**
+   * Creates an explanation with an immutable copy of the problems.
+   *
+   * @param name the name of the object, such as {@code web.4}
+   * @param wanted the desired state, or an empty string if {@code present} already covers it
+   * @param present the current state
+   * @param doing the action that the swarm is taking, or a statement that nothing is left to do
+   * @param since the time at which the current situation began
+   * @param problems the reasons why the object is not in its desired state, and any other problems
+   */
   public Account {
     problems = List.copyOf(problems);
   }
 
-  /** A sentence for users. */
+  /** Returns the whole explanation as one sentence for users. */
   @Override
   public String toString() {
     List<String> parts = new ArrayList<>(List.of(wanted, present));

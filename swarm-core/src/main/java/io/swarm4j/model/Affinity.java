@@ -4,27 +4,44 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * A service whose tasks shall be near, or apart from, the tasks that are placed.
+ * A placement rule that keeps the tasks of a service near to, or apart from, the tasks of a named
+ * service.
  *
- * <p>It works from both sides: where a service stays apart from another, the tasks of the other
- * stay apart from its own, too. As text: {@code db by=node.labels.zone weight=50}.
+ * <p>An {@code APART} rule applies in both directions. If {@code web} stays apart from {@code
+ * batch}, new tasks of {@code batch} also avoid the tasks of {@code web}. The text form of a rule
+ * is {@code db by=node.labels.zone weight=50}. See {@code docs/placement.md} in the manual.
  *
- * @param kind near or apart
- * @param service name of the service, which may be the one that has the rule
- * @param attribute what the tasks share or not, as in a {@link Constraint}: {@code node.id}, the
- *     default, is the node itself
- * @param weight how much it counts as a wish, from 1 to 100; 0 if it must hold
+ * @param kind whether tasks are placed near to or apart from the named service; null means {@link
+ *     Kind#NEAR}
+ * @param service the name of the service to be near to or apart from. A service may name itself
+ * @param attribute the node attribute that defines what counts as near, such as {@code
+ *     node.labels.zone}; null means {@code node.id}, which requires the same node
+ * @param weight the weight of a preferred rule, from 1 to 100, or 0 for a required rule
  */
 public record Affinity(Kind kind, String service, String attribute, int weight) {
   static final int MAX_WEIGHT = 100;
   private static final String BY = "by";
 
-  /** Together or not. */
+  /** Whether an affinity rule attracts or repels tasks. */
   public enum Kind {
+    /** A task is placed where a task of the named service runs. */
     NEAR,
+    /** A task is placed where no task of the named service runs. */
     APART
   }
 
+  /**
+   * Creates and validates an affinity rule.
+   *
+   * @param kind whether tasks are placed near to or apart from the named service; null means {@link
+   *     Kind#NEAR}
+   * @param service the name of the service to be near to or apart from
+   * @param attribute the node attribute that defines what counts as near, such as {@code
+   *     node.labels.zone}; null means {@code node.id}, which requires the same node
+   * @param weight the weight of a preferred rule, from 1 to 100, or 0 for a required rule
+   * @throws InvalidSpecException if the service name or the attribute is invalid, or the weight is
+   *     out of range
+   */
   public Affinity {
     kind = Copies.or(kind, Kind.NEAR);
     attribute = Copies.or(attribute, NodeAttribute.NODE);
@@ -47,30 +64,56 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
     return NodeAttribute.exists(text) && text.matches("[^\\s,]+");
   }
 
-  /** On a node with a task of that service. */
+  /**
+   * {@return a required rule that places each task on a node that runs a task of the given service}
+   *
+   * @param service the name of the service to be near to
+   * @throws InvalidSpecException if the service name is invalid
+   */
   public static Affinity near(String service) {
     return new Affinity(Kind.NEAR, service, NodeAttribute.NODE, 0);
   }
 
-  /** On a node without a task of that service. */
+  /**
+   * {@return a required rule that places each task on a node that runs no task of the given
+   * service}
+   *
+   * @param service the name of the service to stay apart from
+   * @throws InvalidSpecException if the service name is invalid
+   */
   public static Affinity apart(String service) {
     return new Affinity(Kind.APART, service, NodeAttribute.NODE, 0);
   }
 
-  /** The same by another attribute, such as {@code node.labels.zone}. */
+  /**
+   * {@return a copy of this rule that compares nodes by the given attribute} For example, a rule by
+   * {@code node.labels.zone} treats all nodes in one zone as near to each other.
+   *
+   * @param newAttribute the name of a {@link NodeAttribute}
+   * @throws InvalidSpecException if nodes have no such attribute
+   */
   public Affinity by(String newAttribute) {
     return new Affinity(kind, service, newAttribute, weight);
   }
 
-  /** The same as a wish. */
+  /**
+   * {@return a copy of this rule that the scheduler treats as a preference with the given weight}
+   *
+   * @param newWeight the weight relative to other preferences, from 1 to 100, or 0 to make the rule
+   *     required
+   * @throws InvalidSpecException if the weight is out of range
+   */
   public Affinity wish(int newWeight) {
     return new Affinity(kind, service, attribute, newWeight);
   }
 
   /**
-   * Reads the text form.
+   * Parses an affinity rule such as {@code db by=node.labels.zone weight=50}.
    *
-   * @throws InvalidSpecException if it is malformed
+   * @param kind whether the rule attracts or repels tasks
+   * @param text the service name, optionally followed by the options {@code by} and {@code weight}
+   * @return the parsed rule
+   * @throws InvalidSpecException if the text is malformed
    */
   public static Affinity parse(Kind kind, String text) {
     RuleText rule =
@@ -83,12 +126,12 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
         kind, rule.word(), rule.option(BY, NodeAttribute.NODE), rule.number(RuleText.WEIGHT, 0));
   }
 
-  /** Whether it holds for every task, or is a wish only. */
+  /** {@return whether the scheduler must satisfy this rule, rather than only prefer to} */
   public boolean isRequired() {
     return weight == 0;
   }
 
-  /** The text form without the kind. */
+  /** Returns this rule in the format that {@link #parse} reads, which does not include the kind. */
   @Override
   public String toString() {
     return service

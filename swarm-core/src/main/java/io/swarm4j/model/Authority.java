@@ -8,29 +8,48 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who vouches for the nodes of a swarm, as stored.
+ * The stored state of the certificate authority that issues certificates to the nodes of a swarm.
  *
- * @param root the root certificate that all nodes trust, PEM
- * @param key its private key, PKCS#8; empty where an external authority signs
- * @param secrets what admits new nodes; exactly one per role may be used more than once
- * @param rotation the change to another root that is under way; null if none is
+ * @param root the root certificate that all nodes trust, in PEM format
+ * @param key the private key of the root in PKCS #8 format, or an empty payload if an external
+ *     authority signs the certificates
+ * @param secrets the secrets of the join tokens that admit new nodes. Each role has exactly one
+ *     reusable secret
+ * @param rotation the root rotation that is in progress, or null if there is none
  */
 @RecordBuilder
 public record Authority(
     String root, Payload key, List<JoinSecret> secrets, @Nullable Rotation rotation)
     implements AuthorityBuilder.With {
 
+  /**
+   * Creates the state of an authority. A null list of secrets is treated as empty.
+   *
+   * @param root the root certificate that all nodes trust, in PEM format
+   * @param key the private key of the root in PKCS #8 format, or an empty payload if an external
+   *     authority signs the certificates
+   * @param secrets the secrets of the join tokens that admit new nodes
+   * @param rotation the root rotation that is in progress, or null if there is none
+   */
   public Authority {
     secrets = Copies.list(secrets);
   }
 
-  /** The same with another change under way, or none. */
+  /**
+   * Returns a copy of this authority with the given root rotation, or without a rotation if the
+   * argument is null.
+   */
   @Override
   public Authority withRotation(@Nullable Rotation next) {
     return new Authority(root, key, secrets, next);
   }
 
-  /** The secret of a role that admits any number of nodes. */
+  /**
+   * {@return the reusable join secret for a role, which admits any number of nodes}
+   *
+   * @param role the role of the nodes that the secret admits
+   * @throws NotFoundException if the role has no reusable secret
+   */
   public JoinSecret standing(NodeRole role) {
     return secrets.stream()
         .filter(secret -> secret.role() == role && !secret.singleUse())
@@ -38,7 +57,12 @@ public record Authority(
         .orElseThrow(() -> new NotFoundException("there is no join token for role " + role));
   }
 
-  /** The same with one more secret, which takes the place of the standing one unless single-use. */
+  /**
+   * {@return a copy of this authority with the given join secret added} A reusable secret replaces
+   * the existing reusable secret of its role.
+   *
+   * @param added the secret to add
+   */
   public Authority with(JoinSecret added) {
     List<JoinSecret> all = new ArrayList<>();
     for (JoinSecret present : secrets) {
@@ -50,30 +74,35 @@ public record Authority(
     return withSecrets(all);
   }
 
-  /** The same without a secret. */
+  /**
+   * {@return a copy of this authority without the given join secret}
+   *
+   * @param used the secret to remove
+   */
   public Authority without(JoinSecret used) {
     return withSecrets(secrets.stream().filter(secret -> !secret.equals(used)).toList());
   }
 
   /**
-   * What admits new nodes.
+   * The secret part of a join token, which admits new nodes to the swarm.
    *
-   * @param role the role that they get
-   * @param secret 16 unpredictable bytes
-   * @param expires from when on it is void; null if it does not expire
-   * @param singleUse whether it is void once a node was admitted
+   * @param role the role that the admitted nodes receive
+   * @param secret 16 cryptographically random bytes
+   * @param expires the time at which the secret becomes invalid, or null if it never expires
+   * @param singleUse whether the secret becomes invalid after it has admitted one node
    */
   public record JoinSecret(
       NodeRole role, Payload secret, @Nullable Instant expires, boolean singleUse) {}
 
   /**
-   * A change from one root to another.
+   * A replacement of the swarm's root certificate that is in progress.
    *
-   * @param root the new root certificate, PEM
-   * @param key its private key, PKCS#8
-   * @param crossSigned the new root's key certified by the current root, PEM: who trusts the
-   *     present root only accepts what the new one signs
-   * @param since when the change began
+   * @param root the new root certificate, in PEM format
+   * @param key the private key of the new root, in PKCS #8 format
+   * @param crossSigned a certificate for the new root's key that the current root has signed, in
+   *     PEM format. It lets nodes that trust only the current root accept certificates from the new
+   *     root
+   * @param since the time at which the rotation began
    */
   public record Rotation(String root, Payload key, String crossSigned, Instant since) {}
 }

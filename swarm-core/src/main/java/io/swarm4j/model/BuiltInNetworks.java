@@ -6,12 +6,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The networks that exist in every swarm without being created: {@code host}, {@code bridge} and
- * {@code none}.
+ * Provides the networks {@code host}, {@code bridge} and {@code none}, which exist in every swarm
+ * without being created.
  *
- * <p>They are a matter of each node's runtime alone. The store does not hold them, so that their
- * ids are the same in every swarm. A network that a user has created under one of these names goes
- * before them.
+ * <p>The runtime of each node implements these networks locally. They are not stored, and have the
+ * same fixed ids in every swarm. A user-created network with one of these names takes precedence
+ * over the built-in network.
  */
 public final class BuiltInNetworks {
   private static final Map<String, Network> BY_NAME =
@@ -27,7 +27,7 @@ public final class BuiltInNetworks {
     return Network.create(new NetworkId(0, id), spec);
   }
 
-  /** All of them, by name. */
+  /** {@return all built-in networks, sorted by name} */
   public static List<Network> all() {
     return BY_NAME.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
@@ -35,7 +35,11 @@ public final class BuiltInNetworks {
         .toList();
   }
 
-  /** The one of that id or name, whose case does not matter; null if there is none. */
+  /**
+   * {@return the built-in network with the given id or name, or null if there is none}
+   *
+   * @param reference the full id, or the name in any case
+   */
   public static @Nullable Network find(String reference) {
     Network named = BY_NAME.get(reference.toLowerCase(Locale.ROOT));
     if (named != null) {

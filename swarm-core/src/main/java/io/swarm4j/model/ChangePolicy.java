@@ -1,17 +1,20 @@
 package io.swarm4j.model;
 
-/** What a new version of a secret or config does to the tasks that use it. */
+/** Specifies how a new version of a secret or config affects the running tasks that use it. */
 public enum ChangePolicy {
-  /** Nothing; tasks that start later get it. */
+  /**
+   * Running tasks keep the old version, and only tasks that start later receive the new version.
+   * This is the default.
+   */
   NONE,
-  /** Tasks are replaced under the update policy. */
+  /** Running tasks are replaced according to the service's update policy. */
   RESTART,
-  /** The file is replaced in running tasks, and they are sent SIGHUP. */
+  /** The file is replaced inside running tasks, which then receive SIGHUP. */
   SIGNAL,
-  /** The file is replaced in running tasks. */
+  /** The file is replaced inside running tasks, without a signal or restart. */
   HOT;
 
-  /** Whether running tasks get the new version. */
+  /** {@return whether running tasks receive a new version without being replaced} */
   public boolean reachesRunningTasks() {
     return this == SIGNAL || this == HOT;
   }

@@ -3,15 +3,24 @@ package io.swarm4j.model;
 import java.util.List;
 
 /**
- * The certificate authority of the Engine API, as stored. It is separate from the {@link Authority}
- * of the nodes, so that no node of any version takes a client for a node.
+ * The stored state of the certificate authority that issues certificates to clients of the Engine
+ * API. It is separate from the nodes' {@link Authority}, so that no node of any version can mistake
+ * a client for a node.
  *
- * @param root its certificate, PEM
- * @param key its private key, PKCS#8
- * @param certificates those of the default scope; every other {@link Scope} has its own
+ * @param root the root certificate, in PEM format
+ * @param key the private key of the root, in PKCS #8 format
+ * @param certificates the client certificates of the default scope. Every other {@link Scope}
+ *     stores its own certificates
  */
 public record ClientAuthority(String root, Payload key, List<ClientCertificate> certificates) {
 
+  /**
+   * Creates the state of a client authority. A null list of certificates is treated as empty.
+   *
+   * @param root the root certificate, in PEM format
+   * @param key the private key of the root, in PKCS #8 format
+   * @param certificates the client certificates of the default scope
+   */
   public ClientAuthority {
     certificates = Copies.list(certificates);
   }

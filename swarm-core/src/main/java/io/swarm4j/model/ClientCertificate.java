@@ -3,12 +3,12 @@ package io.swarm4j.model;
 import java.time.Instant;
 
 /**
- * What the swarm stores of a certificate that it has issued to a client of the Engine API. A
- * certificate is accepted only while its scope has this record.
+ * The stored record of a certificate that the swarm has issued to a client of the Engine API. The
+ * swarm accepts the certificate only as long as its scope contains this record.
  *
- * @param name the client's name, as the history and the audit trail show it
- * @param role what the client may do in the scope
- * @param fingerprint the SHA-256 of the certificate, in hexadecimal digits
- * @param expires when it ends
+ * @param name the client's name, which appears in the history and the audit trail
+ * @param role the permissions of the client in its scope
+ * @param fingerprint the SHA-256 hash of the certificate, in hexadecimal
+ * @param expires the time at which the certificate expires
  */
 public record ClientCertificate(String name, ScopeRole role, String fingerprint, Instant expires) {}

@@ -5,20 +5,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The swarm itself as stored; there is exactly one.
+ * The stored object that holds the settings and keys of the whole swarm. Each swarm has exactly
+ * one.
  *
- * @param id its identity
- * @param meta version and times
- * @param spec settings that hold for the whole swarm
- * @param authority who vouches for its nodes; null for a swarm that lives in one JVM
- * @param unlockKey what managers that are started again ask for; null while they ask for nothing
- * @param longerBeatsUntil until when a node that is unreachable may still go by a longer heartbeat
- *     period than that of the spec; null if that was never cut
- * @param overlayKeys what encrypts overlays, the newest last; empty while none asks for it
- * @param featureLevel what all its nodes understand: see {@link FeatureLevel}
- * @param rebalancing how its last rebalancing went; null if there was none
- * @param clientAuthority who vouches for clients of the Engine API; null until one gets a
- *     certificate
+ * @param id the id of the swarm
+ * @param meta the version and timestamps of this object
+ * @param spec the settings of the swarm
+ * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+ *     JVM
+ * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+ *     are not locked
+ * @param longerBeatsUntil the time until which an unreachable node may still use an earlier, longer
+ *     heartbeat period, or null if the period was never shortened
+ * @param overlayKeys the keys that encrypt overlay networks, oldest first. The list is empty until
+ *     a network requests encryption
+ * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
+ * @param rebalancing the status of the most recent rebalancing, or null if there was none
+ * @param clientAuthority the certificate authority for clients of the Engine API, or null until the
+ *     first client certificate is issued
  */
 public record Cluster(
     ClusterId id,
@@ -33,6 +37,26 @@ public record Cluster(
     @SinceLevel(3) @Nullable ClientAuthority clientAuthority)
     implements StoreObject {
 
+  /**
+   * Creates a cluster object. A feature level below {@link FeatureLevel#FIRST} is raised to that
+   * level.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+   *     JVM
+   * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+   *     are not locked
+   * @param longerBeatsUntil the time until which an unreachable node may still use an earlier,
+   *     longer heartbeat period, or null if the period was never shortened
+   * @param overlayKeys the keys that encrypt overlay networks, oldest first
+   * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
+   * @param rebalancing the status of the most recent rebalancing, or null if there was none
+   * @param clientAuthority the certificate authority for clients of the Engine API, or null until
+   *     the first client certificate is issued
+   * @throws UnknownLevelException if the feature level is higher than this version supports
+   */
   public Cluster {
     overlayKeys = Copies.list(overlayKeys);
     featureLevel = Math.max(featureLevel, FeatureLevel.FIRST);
@@ -41,12 +65,30 @@ public record Cluster(
     }
   }
 
-  /** A swarm without an authority. */
+  /**
+   * Creates a cluster object at the latest feature level, without a certificate authority or an
+   * unlock key.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   */
   public Cluster(ClusterId id, Meta meta, ClusterSpec spec) {
     this(id, meta, spec, null, null);
   }
 
-  /** A swarm whose heartbeat period was never cut. */
+  /**
+   * Creates a cluster object at the latest feature level, for a swarm whose heartbeat period was
+   * never shortened.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+   *     JVM
+   * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+   *     are not locked
+   */
   public Cluster(
       ClusterId id,
       Meta meta,
@@ -56,7 +98,21 @@ public record Cluster(
     this(id, meta, spec, authority, unlockKey, null, List.of());
   }
 
-  /** A new swarm, whose nodes all have this version. */
+  /**
+   * Creates a cluster object at the latest feature level, for a new swarm whose nodes all run this
+   * version.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+   *     JVM
+   * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+   *     are not locked
+   * @param longerBeatsUntil the time until which an unreachable node may still use an earlier,
+   *     longer heartbeat period, or null if the period was never shortened
+   * @param overlayKeys the keys that encrypt overlay networks, oldest first
+   */
   public Cluster(
       ClusterId id,
       Meta meta,
@@ -68,7 +124,23 @@ public record Cluster(
     this(id, meta, spec, authority, unlockKey, longerBeatsUntil, overlayKeys, FeatureLevel.LATEST);
   }
 
-  /** A swarm that was never rebalanced. */
+  /**
+   * Creates a cluster object for a swarm that has never been rebalanced and has no client
+   * authority.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+   *     JVM
+   * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+   *     are not locked
+   * @param longerBeatsUntil the time until which an unreachable node may still use an earlier,
+   *     longer heartbeat period, or null if the period was never shortened
+   * @param overlayKeys the keys that encrypt overlay networks, oldest first
+   * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
+   * @throws UnknownLevelException if the feature level is higher than this version supports
+   */
   public Cluster(
       ClusterId id,
       Meta meta,
@@ -81,7 +153,23 @@ public record Cluster(
     this(id, meta, spec, authority, unlockKey, longerBeatsUntil, overlayKeys, featureLevel, null);
   }
 
-  /** A swarm that has issued no certificate to a client. */
+  /**
+   * Creates a cluster object for a swarm that has not issued any client certificate.
+   *
+   * @param id the id of the swarm
+   * @param meta the version and timestamps of this object
+   * @param spec the settings of the swarm
+   * @param authority the certificate authority for nodes, or null for a swarm that runs in a single
+   *     JVM
+   * @param unlockKey the key that a restarted manager needs to unlock its data, or null if managers
+   *     are not locked
+   * @param longerBeatsUntil the time until which an unreachable node may still use an earlier,
+   *     longer heartbeat period, or null if the period was never shortened
+   * @param overlayKeys the keys that encrypt overlay networks, oldest first
+   * @param featureLevel the {@link FeatureLevel} that all nodes of the swarm support
+   * @param rebalancing the status of the most recent rebalancing, or null if there was none
+   * @throws UnknownLevelException if the feature level is higher than this version supports
+   */
   public Cluster(
       ClusterId id,
       Meta meta,
@@ -120,7 +208,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with other settings. */
+  /**
+   * {@return a copy of this cluster with the given settings}
+   *
+   * @param newSpec the new settings
+   */
   public Cluster withSpec(ClusterSpec newSpec) {
     return new Cluster(
         id,
@@ -135,7 +227,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with another authority, or another state of it. */
+  /**
+   * {@return a copy of this cluster with the given certificate authority for nodes}
+   *
+   * @param newAuthority the new state of the authority, or null for none
+   */
   public Cluster withAuthority(@Nullable Authority newAuthority) {
     return new Cluster(
         id,
@@ -150,7 +246,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with another unlock key, or none. */
+  /**
+   * {@return a copy of this cluster with the given unlock key}
+   *
+   * @param newKey the key that restarted managers need, or null for none
+   */
   public Cluster withUnlockKey(@Nullable Payload newKey) {
     return new Cluster(
         id,
@@ -165,7 +265,12 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same whose nodes may go by a longer heartbeat period for a while. */
+  /**
+   * {@return a copy of this cluster that records how long nodes may still use an earlier, longer
+   * heartbeat period}
+   *
+   * @param end the time from which all nodes can be assumed to use the current period
+   */
   public Cluster withLongerBeatsUntil(Instant end) {
     return new Cluster(
         id,
@@ -180,7 +285,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with other keys for overlays. */
+  /**
+   * {@return a copy of this cluster with the given encryption keys for overlay networks}
+   *
+   * @param newKeys the keys, oldest first
+   */
   public Cluster withOverlayKeys(List<OverlayKey> newKeys) {
     return new Cluster(
         id,
@@ -195,7 +304,12 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same at another feature level. */
+  /**
+   * {@return a copy of this cluster at the given feature level}
+   *
+   * @param newLevel the new feature level
+   * @throws UnknownLevelException if the level is higher than this version supports
+   */
   public Cluster withFeatureLevel(int newLevel) {
     return new Cluster(
         id,
@@ -210,7 +324,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with another state of its rebalancing. */
+  /**
+   * {@return a copy of this cluster with the given rebalancing status}
+   *
+   * @param newRebalancing the status of the most recent rebalancing
+   */
   public Cluster withRebalancing(Rebalancing newRebalancing) {
     return new Cluster(
         id,
@@ -225,7 +343,11 @@ public record Cluster(
         clientAuthority);
   }
 
-  /** The same with another authority for clients, or another state of it. */
+  /**
+   * {@return a copy of this cluster with the given certificate authority for clients}
+   *
+   * @param newAuthority the new state of the authority
+   */
   public Cluster withClientAuthority(ClientAuthority newAuthority) {
     return new Cluster(
         id,

@@ -8,36 +8,53 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a swarm.
+ * The settings that apply to a whole swarm.
  *
- * @param name always {@code default}
+ * <p>Instances are immutable and can be shared between threads. Start from {@link #DEFAULT}, which
+ * has the defaults given below, and derive a spec with the {@code with} methods. Pass the result to
+ * {@code Swarm.builder().cluster}, or change a running swarm with {@code Swarm.update}.
+ *
+ * @param name the name of the spec, which must be {@code default} or null
  * @param labels free-form metadata
- * @param taskHistoryLimit number of ended tasks to keep for each slot; negative keeps all
- * @param specHistoryLimit number of earlier specs to keep for each service
- * @param heartbeatPeriod how often nodes send heartbeats; at least 10 ms
- * @param orphanAfter time after which the swarm gives up the tasks of a node that stays down
- * @param addressPools ranges from which networks get their subnets
- * @param subnetPrefix prefix length of those subnets
- * @param certificateExpiry life of node certificates, at least one hour
- * @param stormLimit share of all tasks, 0 to 1, that may move from lost nodes to others at the same
- *     time, but at least one task; 0 for no limit
- * @param autoLock whether a restarted manager needs the unlock key
- * @param raftSettings numbers that clients of Docker's API read again, by their names there: the
- *     settings of its own log, which have no effect, and {@code ForceRotate}
- * @param replicaLimit maximum number of tasks of a service, so that a typing error cannot use up
- *     all memory; 0 for a million
- * @param quotas what services with a label may ask for together
- * @param rebalance whether running tasks move to nodes that join, return or become active, as if
- *     you had asked for it each time
- * @param historyAge how long the swarm remembers what has happened to services, tasks and nodes; by
- *     default 7 days, zero for no history
- * @param historyBytes how large that history may become; by default 8 MB
- * @param dataPathPort UDP port on which the kernel's data plane carries overlays between nodes,
- *     1024 to 49151; 0 for {@link #DEFAULT_DATA_PATH_PORT}. It is fixed when the swarm begins
- * @param failover the time within which the tasks of a node that dies run elsewhere, fenced ones
- *     and those of the leader too; 2 s to 10 min. It takes the place of {@code heartbeatPeriod} and
- *     of the time of each {@link DisconnectPolicy.Fence}. Null for Docker's timing
- * @param scopePolicy the policy of all named scopes, as far as they have none; null for none
+ * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative number
+ *     to keep all. The default is 5
+ * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1. The
+ *     default is 10
+ * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms. The default
+ *     is 5 seconds
+ * @param orphanAfter the time for which a node must be down before its tasks are marked as
+ *     orphaned. The default is 24 hours
+ * @param addressPools the address ranges from which networks receive their subnets. The default is
+ *     {@code 10.0.0.0/8}
+ * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30.
+ *     The default is 24
+ * @param certificateExpiry the lifetime of node certificates, at least one hour. The default is 90
+ *     days
+ * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost nodes
+ *     at the same time. At least one task may always be rescheduled. The default is 0, which means
+ *     no limit
+ * @param autoLock whether a restarted manager needs the unlock key. The default is false
+ * @param raftSettings values that are stored only so that Docker clients can read them back, keyed
+ *     by their names in Docker's API. They are Docker's Raft settings, which have no effect, and
+ *     the counter {@code ForceRotate}
+ * @param replicaLimit the maximum number of tasks of one service, or 0 for the default of one
+ *     million. The limit prevents a typing error from exhausting the manager's memory
+ * @param quotas the limits for groups of services that share a label. There are none by default
+ * @param rebalance whether the swarm rebalances running tasks automatically whenever a node joins,
+ *     returns or becomes active. The default is false
+ * @param historyAge how long the swarm keeps the history of services, tasks and nodes; null means 7
+ *     days, and zero disables the history
+ * @param historyBytes the maximum size of the history in bytes, from 10 kB to 1 GB, or 0 for the
+ *     default of 8 MB
+ * @param dataPathPort the UDP port on which the kernel data plane carries overlay traffic, from
+ *     1024 to 49151, or 0 for {@link #DEFAULT_DATA_PATH_PORT}. The port cannot be changed after the
+ *     swarm is created
+ * @param failover the time within which the tasks of a dead node run on another node, from 2
+ *     seconds to 10 minutes, or null for Docker's timing. The time also covers fenced tasks and the
+ *     death of the leader. It overrides {@code heartbeatPeriod} and the duration of every {@link
+ *     DisconnectPolicy.Fence}. The default is null
+ * @param scopePolicy the policy that named scopes inherit, or null for none. A scope's own policy
+ *     takes precedence
  */
 @RecordBuilder
 public record ClusterSpec(
@@ -63,7 +80,9 @@ public record ClusterSpec(
     @SinceLevel(4) @Nullable ScopePolicy scopePolicy)
     implements ClusterSpecBuilder.With {
 
-  /** The port that is registered for VXLAN. */
+  /**
+   * The default UDP port for overlay traffic, which is the port that IANA has registered for VXLAN.
+   */
   public static final int DEFAULT_DATA_PATH_PORT = 4789;
 
   private static final String ONLY_NAME = "default";
@@ -74,7 +93,7 @@ public record ClusterSpec(
   private static final int USUAL_REPLICA_LIMIT = 1_000_000;
   private static final Duration MIN_HEARTBEAT = Duration.ofMillis(10);
 
-  /** Docker's defaults. */
+  /** The default settings, which follow those of Docker. */
   public static final ClusterSpec DEFAULT =
       new ClusterSpec(
           ONLY_NAME,
@@ -89,7 +108,27 @@ public record ClusterSpec(
           0,
           false);
 
-  /** With the default limit of replicas. */
+  /**
+   * Creates settings with the default replica limit, and with defaults for all other omitted
+   * settings.
+   *
+   * @param name the name of the spec, which must be {@code default} or null
+   * @param labels free-form metadata
+   * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative
+   *     number to keep all
+   * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1
+   * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms
+   * @param orphanAfter the time for which a node must be down before its tasks are marked as
+   *     orphaned
+   * @param addressPools the address ranges from which networks receive their subnets
+   * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30
+   * @param certificateExpiry the lifetime of node certificates, at least one hour
+   * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost
+   *     nodes at the same time
+   * @param autoLock whether a restarted manager needs the unlock key
+   * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
+   *     quotas have the same label and value
+   */
   public ClusterSpec(
       String name,
       Map<String, String> labels,
@@ -118,7 +157,31 @@ public record ClusterSpec(
         0);
   }
 
-  /** Without quotas. */
+  /**
+   * Creates settings without quotas or automatic rebalancing, and with defaults for all other
+   * omitted settings.
+   *
+   * @param name the name of the spec, which must be {@code default} or null
+   * @param labels free-form metadata
+   * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative
+   *     number to keep all
+   * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1
+   * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms
+   * @param orphanAfter the time for which a node must be down before its tasks are marked as
+   *     orphaned
+   * @param addressPools the address ranges from which networks receive their subnets
+   * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30
+   * @param certificateExpiry the lifetime of node certificates, at least one hour
+   * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost
+   *     nodes at the same time
+   * @param autoLock whether a restarted manager needs the unlock key
+   * @param raftSettings values that are stored only so that Docker clients can read them back,
+   *     keyed by their names in Docker's API
+   * @param replicaLimit the maximum number of tasks of one service, or 0 for the default of one
+   *     million
+   * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
+   *     quotas have the same label and value
+   */
   public ClusterSpec(
       String name,
       Map<String, String> labels,
@@ -154,7 +217,40 @@ public record ClusterSpec(
         0);
   }
 
-  /** With Docker's timing. */
+  /**
+   * Creates settings without a failover time or a scope policy, so that the swarm uses Docker's
+   * timing.
+   *
+   * @param name the name of the spec, which must be {@code default} or null
+   * @param labels free-form metadata
+   * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative
+   *     number to keep all
+   * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1
+   * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms
+   * @param orphanAfter the time for which a node must be down before its tasks are marked as
+   *     orphaned
+   * @param addressPools the address ranges from which networks receive their subnets
+   * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30
+   * @param certificateExpiry the lifetime of node certificates, at least one hour
+   * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost
+   *     nodes at the same time
+   * @param autoLock whether a restarted manager needs the unlock key
+   * @param raftSettings values that are stored only so that Docker clients can read them back,
+   *     keyed by their names in Docker's API
+   * @param replicaLimit the maximum number of tasks of one service, or 0 for the default of one
+   *     million
+   * @param quotas the limits for groups of services that share a label
+   * @param rebalance whether the swarm rebalances running tasks automatically whenever a node
+   *     joins, returns or becomes active
+   * @param historyAge how long the swarm keeps the history of services, tasks and nodes; null means
+   *     7 days, and zero disables the history
+   * @param historyBytes the maximum size of the history in bytes, from 10 kB to 1 GB, or 0 for the
+   *     default of 8 MB
+   * @param dataPathPort the UDP port on which the kernel data plane carries overlay traffic, from
+   *     1024 to 49151, or 0 for {@link #DEFAULT_DATA_PATH_PORT}
+   * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
+   *     quotas have the same label and value
+   */
   public ClusterSpec(
       String name,
       Map<String, String> labels,
@@ -196,7 +292,41 @@ public record ClusterSpec(
         null);
   }
 
-  /** Without a policy for scopes. */
+  /**
+   * Creates settings without a policy for scopes.
+   *
+   * @param name the name of the spec, which must be {@code default} or null
+   * @param labels free-form metadata
+   * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative
+   *     number to keep all
+   * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1
+   * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms
+   * @param orphanAfter the time for which a node must be down before its tasks are marked as
+   *     orphaned
+   * @param addressPools the address ranges from which networks receive their subnets
+   * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30
+   * @param certificateExpiry the lifetime of node certificates, at least one hour
+   * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost
+   *     nodes at the same time
+   * @param autoLock whether a restarted manager needs the unlock key
+   * @param raftSettings values that are stored only so that Docker clients can read them back,
+   *     keyed by their names in Docker's API
+   * @param replicaLimit the maximum number of tasks of one service, or 0 for the default of one
+   *     million
+   * @param quotas the limits for groups of services that share a label
+   * @param rebalance whether the swarm rebalances running tasks automatically whenever a node
+   *     joins, returns or becomes active
+   * @param historyAge how long the swarm keeps the history of services, tasks and nodes; null means
+   *     7 days, and zero disables the history
+   * @param historyBytes the maximum size of the history in bytes, from 10 kB to 1 GB, or 0 for the
+   *     default of 8 MB
+   * @param dataPathPort the UDP port on which the kernel data plane carries overlay traffic, from
+   *     1024 to 49151, or 0 for {@link #DEFAULT_DATA_PATH_PORT}
+   * @param failover the time within which the tasks of a dead node run on another node, from 2
+   *     seconds to 10 minutes, or null for Docker's timing
+   * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
+   *     quotas have the same label and value
+   */
   public ClusterSpec(
       String name,
       Map<String, String> labels,
@@ -240,6 +370,42 @@ public record ClusterSpec(
         null);
   }
 
+  /**
+   * Creates and validates the settings of a swarm.
+   *
+   * @param name the name of the spec, which must be {@code default} or null
+   * @param labels free-form metadata
+   * @param taskHistoryLimit the number of finished tasks to keep for each slot, or a negative
+   *     number to keep all
+   * @param specHistoryLimit the number of earlier specs to keep for each service, at least 1
+   * @param heartbeatPeriod the interval between the heartbeats of a node, at least 10 ms
+   * @param orphanAfter the time for which a node must be down before its tasks are marked as
+   *     orphaned
+   * @param addressPools the address ranges from which networks receive their subnets
+   * @param subnetPrefix the prefix length of the subnets that are taken from the pools, at most 30
+   * @param certificateExpiry the lifetime of node certificates, at least one hour
+   * @param stormLimit the fraction of all tasks, from 0 to 1, that may be rescheduled from lost
+   *     nodes at the same time
+   * @param autoLock whether a restarted manager needs the unlock key
+   * @param raftSettings values that are stored only so that Docker clients can read them back,
+   *     keyed by their names in Docker's API
+   * @param replicaLimit the maximum number of tasks of one service, or 0 for the default of one
+   *     million
+   * @param quotas the limits for groups of services that share a label
+   * @param rebalance whether the swarm rebalances running tasks automatically whenever a node
+   *     joins, returns or becomes active
+   * @param historyAge how long the swarm keeps the history of services, tasks and nodes; null means
+   *     7 days, and zero disables the history
+   * @param historyBytes the maximum size of the history in bytes, from 10 kB to 1 GB, or 0 for the
+   *     default of 8 MB
+   * @param dataPathPort the UDP port on which the kernel data plane carries overlay traffic, from
+   *     1024 to 49151, or 0 for {@link #DEFAULT_DATA_PATH_PORT}
+   * @param failover the time within which the tasks of a dead node run on another node, from 2
+   *     seconds to 10 minutes, or null for Docker's timing
+   * @param scopePolicy the policy that named scopes inherit, or null for none
+   * @throws InvalidSpecException if a setting is out of range, there is no address pool, or two
+   *     quotas have the same label and value
+   */
   public ClusterSpec {
     name = Copies.or(name, ONLY_NAME);
     labels = Copies.map(labels);
@@ -249,7 +415,8 @@ public record ClusterSpec(
     replicaLimit = replicaLimit == 0 ? USUAL_REPLICA_LIMIT : replicaLimit;
     historyAge = Copies.or(historyAge, USUAL_HISTORY);
     historyBytes = historyBytes == 0 ? USUAL_HISTORY_BYTES : historyBytes;
-    dataPathPort = dataPathPort == DEFAULT_DATA_PATH_PORT ? 0 : dataPathPort; // for older nodes
+    // The default port is stored as 0, so that nodes of older versions can still use this spec.
+    dataPathPort = dataPathPort == DEFAULT_DATA_PATH_PORT ? 0 : dataPathPort;
     Check check = Check.of("ClusterSpec");
     check
         .that(name.equals(ONLY_NAME), "name", name, ONLY_NAME)
@@ -296,7 +463,10 @@ public record ClusterSpec(
     check.unique(quotas, quota -> quota.label() + "=" + quota.value(), "quotas").orThrow();
   }
 
-  /** The port of overlays, with the default filled in. */
+  /**
+   * {@return the UDP port for overlay traffic, which is {@link #DEFAULT_DATA_PATH_PORT} if no port
+   * is set}
+   */
   public int effectiveDataPathPort() {
     return dataPathPort == 0 ? DEFAULT_DATA_PATH_PORT : dataPathPort;
   }

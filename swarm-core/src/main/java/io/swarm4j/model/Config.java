@@ -1,12 +1,12 @@
 package io.swarm4j.model;
 
 /**
- * A config as stored.
+ * One stored version of a config, which is non-sensitive data that tasks read as a file.
  *
- * @param id its identity
- * @param meta version and times
- * @param spec what was asked for
- * @param version ordinal among those of the same name, from 1
+ * @param id the id of this version
+ * @param meta the store's version and timestamps for this object
+ * @param spec the name, labels and content of the config
+ * @param version the number of this version among the configs of the same name, starting at 1
  */
 public record Config(ConfigId id, Meta meta, ConfigSpec spec, int version)
     implements StoreObject, VersionedPayload {
@@ -16,7 +16,11 @@ public record Config(ConfigId id, Meta meta, ConfigSpec spec, int version)
     return new Config(id, newMeta, spec, version);
   }
 
-  /** The same with another spec. */
+  /**
+   * {@return a copy of this config with the given spec}
+   *
+   * @param newSpec the new spec
+   */
   public Config withSpec(ConfigSpec newSpec) {
     return new Config(id, meta, newSpec, version);
   }

@@ -1,12 +1,19 @@
 package io.swarm4j.model;
 
-/** Identity of a config. */
+/**
+ * The id of one version of a config.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
+ */
 public record ConfigId(long hi, long lo) implements Id {
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static ConfigId parse(String text) {
     return IdText.parse("ConfigId", text, ConfigId::new);
@@ -14,7 +21,8 @@ public record ConfigId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // ids are uniformly random: any 32 bits of them are a good hash
+    // Ids are uniformly distributed, so any 32 of their bits make a good hash code.
+    return Long.hashCode(lo);
   }
 
   @Override

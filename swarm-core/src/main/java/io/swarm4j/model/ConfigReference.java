@@ -1,15 +1,25 @@
 package io.swarm4j.model;
 
 /**
- * Gives a task access to a config.
+ * Makes a config available to the tasks of a service as a file. See {@code docs/secrets.md} in the
+ * manual.
  *
- * @param config name or id; {@code name@version} selects a version, a name alone follows the latest
- * @param file the file inside the task
- * @param onChange what a new version does to the task
+ * @param config the name or id of the config. A plain name follows the latest version, and {@code
+ *     name@version} pins a version
+ * @param file the path, owner and permissions of the file inside the task
+ * @param onChange how a new version affects running tasks; null means {@link ChangePolicy#NONE}
  */
 public record ConfigReference(String config, FileTarget file, ChangePolicy onChange)
     implements PayloadReference {
 
+  /**
+   * Creates and validates a reference to a config.
+   *
+   * @param config the name or id of the config
+   * @param file the path, owner and permissions of the file inside the task
+   * @param onChange how a new version affects running tasks; null means {@link ChangePolicy#NONE}
+   * @throws InvalidSpecException if the config name or the file is missing
+   */
   public ConfigReference {
     onChange = Copies.or(onChange, ChangePolicy.NONE);
     Check.of("ConfigReference")
@@ -23,7 +33,13 @@ public record ConfigReference(String config, FileTarget file, ChangePolicy onCha
         .orThrow();
   }
 
-  /** The config under its own name. */
+  /**
+   * {@return a reference that provides the config as the file {@code /<config>}, readable by all
+   * users} A new version of the config does not affect running tasks.
+   *
+   * @param config the name of the config
+   * @throws InvalidSpecException if the name is blank or is not a valid file name
+   */
   public static ConfigReference of(String config) {
     return new ConfigReference(config, FileTarget.of(config), ChangePolicy.NONE);
   }

@@ -10,18 +10,18 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition on a node, such as {@code node.role==manager}.
+ * A condition that a node must satisfy to run a task, such as {@code node.role==manager}.
  *
- * <p>Syntax and comparison are those of Docker: {@code ==} is looked for before {@code !=}, blanks
- * around both sides are dropped, values are compared as whole strings without regard to case, an
- * absent label equals the empty string, and a key that is not known never matches. An architecture
- * matches under any of its names.
+ * <p>Parsing and matching follow Docker. The parser searches for {@code ==} before {@code !=}, and
+ * trims both sides. Values are compared as whole strings, ignoring case. A missing label equals the
+ * empty string, and an unknown key never matches. An architecture matches under any of its names,
+ * such as {@code amd64} and {@code x86_64}. See {@code docs/placement.md} in the manual.
  *
- * @param key attribute of the node
- * @param operator how it is compared
- * @param value what it is compared with
- * @param written the expression as its author wrote it, if that has blanks around the parts; else
- *     empty. It does not count when constraints are compared
+ * @param key the name of a {@link NodeAttribute}, such as {@code node.labels.zone}
+ * @param operator the comparison operator
+ * @param value the value that the attribute is compared with
+ * @param written the original expression if it contains spaces around its parts, or else an empty
+ *     string. This component is ignored by {@link #equals}
  */
 public record Constraint(String key, Operator operator, String value, String written) {
   private static final String NODE_LABELS = "node.labels.";
@@ -29,9 +29,11 @@ public record Constraint(String key, Operator operator, String value, String wri
   private static final Pattern KEY = Pattern.compile("(?i)[a-z_][a-z0-9\\-_.]+");
   private static final Pattern VALUE = Pattern.compile("(?i)[a-z0-9:\\-_\\s.*()?+\\[\\]\\\\^$|/]+");
 
-  /** How attribute and value are compared. */
+  /** The operator that compares a node attribute with the value of a constraint. */
   public enum Operator {
+    /** The operator {@code ==}, which matches nodes whose attribute equals the value. */
     EQUAL("=="),
+    /** The operator {@code !=}, which matches nodes whose attribute differs from the value. */
     NOT_EQUAL("!=");
 
     private final String text;
@@ -46,11 +48,28 @@ public record Constraint(String key, Operator operator, String value, String wri
     }
   }
 
-  /** One without blanks. */
+  /**
+   * Creates a constraint that is displayed without spaces around its operator.
+   *
+   * @param key the name of a {@link NodeAttribute}, such as {@code node.labels.zone}
+   * @param operator the comparison operator
+   * @param value the value that the attribute is compared with
+   * @throws InvalidSpecException if the key or the value is malformed
+   */
   public Constraint(String key, Operator operator, String value) {
     this(key, operator, value, "");
   }
 
+  /**
+   * Creates and validates a constraint.
+   *
+   * @param key the name of a {@link NodeAttribute}, such as {@code node.labels.zone}
+   * @param operator the comparison operator
+   * @param value the value that the attribute is compared with
+   * @param written the original expression if it contains spaces around its parts, or else an empty
+   *     string
+   * @throws InvalidSpecException if the key or the value is malformed
+   */
   public Constraint {
     written = Copies.or(written, "");
     Check.of("Constraint")
@@ -64,9 +83,12 @@ public record Constraint(String key, Operator operator, String value, String wri
   }
 
   /**
-   * Reads one expression.
+   * Parses a constraint such as {@code node.role==manager}.
    *
-   * @throws InvalidSpecException if it has no operator, or key or value are malformed
+   * @param expression a key, the operator {@code ==} or {@code !=}, and a value
+   * @return the parsed constraint
+   * @throws InvalidSpecException if the expression has no operator, or its key or value is
+   *     malformed
    */
   public static Constraint parse(String expression) {
     for (Operator operator : Operator.values()) {
@@ -87,7 +109,13 @@ public record Constraint(String key, Operator operator, String value, String wri
                 "one operator from ==, !=, as in node.role==manager")));
   }
 
-  /** Reads several expressions and reports the faults of all of them together. */
+  /**
+   * Parses several constraints, and reports the faults of all of them in one exception.
+   *
+   * @param expressions the expressions, each in the format of {@link #parse}
+   * @return the parsed constraints, in the given order
+   * @throws InvalidSpecException if any expression is malformed
+   */
   public static List<Constraint> parseAll(List<String> expressions) {
     List<Constraint> parsed = new ArrayList<>();
     List<Fault> faults = new ArrayList<>();
@@ -106,8 +134,11 @@ public record Constraint(String key, Operator operator, String value, String wri
   }
 
   /**
-   * Why no node ever satisfies it, and what to write instead: nodes have no attribute of this name.
-   * Empty if they have one.
+   * Checks whether the key of this constraint names a node attribute. No node can satisfy a
+   * constraint with an unknown key.
+   *
+   * @return a message that reports the unknown key and suggests a correction, or an empty string if
+   *     the key is known
    */
   public String misnomer() {
     if (NodeAttribute.exists(key)) {
@@ -121,7 +152,11 @@ public record Constraint(String key, Operator operator, String value, String wri
         + (mistyped ? NodeAttribute.ACCEPTED : NODE_LABELS + key + " for a label of nodes");
   }
 
-  /** Whether a node satisfies the constraint. */
+  /**
+   * {@return whether the given node satisfies this constraint}
+   *
+   * @param node the node to test
+   */
   public boolean matches(Node node) {
     String lowerKey = key.toLowerCase(Locale.ROOT);
     return switch (lowerKey) {
@@ -167,7 +202,10 @@ public record Constraint(String key, Operator operator, String value, String wri
     }
   }
 
-  /** The expression with the blanks that its author gave it: clients look for it by its text. */
+  /**
+   * {@return the expression exactly as it was parsed, including any spaces} The original text is
+   * kept because clients look up constraints by their text.
+   */
   public String asWritten() {
     return written.isEmpty() ? toString() : written;
   }

@@ -1,6 +1,9 @@
 package io.swarm4j.model;
 
-/** The host name of a task as its container has it, on which runtimes and name servers agree. */
+/**
+ * Derives the host name of a task's container. Runtimes and DNS servers share this class so that
+ * they agree on the name.
+ */
 @Internal
 public final class ContainerHostName {
   private static final int MAX_LENGTH = 63;
@@ -8,10 +11,15 @@ public final class ContainerHostName {
   private ContainerHostName() {}
 
   /**
-   * An engine makes the part before a dot a name of the container's own address, which would hide
-   * the service of that name: default names are therefore without dots.
+   * Returns the host name of a task's container, truncated to 63 characters.
    *
-   * @param chosen whether the spec has the name
+   * <p>In a default name such as {@code web.1}, dots are replaced by hyphens. A container engine
+   * resolves the part before the first dot to the container's own address, which would hide the
+   * service of that name.
+   *
+   * @param ofTask the host name of the task
+   * @param chosen whether the spec sets the host name explicitly, in which case its dots are kept
+   * @return the host name of the container
    */
   public static String of(String ofTask, boolean chosen) {
     String name = chosen ? ofTask : ofTask.replace('.', '-');

@@ -12,44 +12,57 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The program of a task and its environment. It is a container, a process or Java code, depending
- * on the node's runtime.
+ * Describes the program that a task runs and the environment of that program. Depending on the
+ * node's runtime, the program runs as a container, as a process or as Java code.
  *
- * @param image reference {@code name[:tag][@digest]}; resolved by the runtime
- * @param command replaces the image's entry point; empty keeps it
- * @param args replaces the image's arguments; empty keeps them
- * @param env environment variables; values can contain placeholders, see {@link Template}
- * @param labels labels of the container itself
- * @param hostname host name inside the task; can contain placeholders
- * @param workingDir working directory inside the task
- * @param user user name or id, optionally {@code user:group}
- * @param groups supplementary groups
+ * <p>Instances are immutable and can be shared between threads. Start with {@link #of}, and derive
+ * a spec with the {@code with} methods. Only the image is required. Lists and maps are empty by
+ * default, and flags are false.
+ *
+ * @param image the image reference in the form {@code name[:tag][@digest]}, which the node's
+ *     runtime resolves
+ * @param command the command that replaces the image's entry point, or an empty list to keep the
+ *     entry point
+ * @param args the arguments that replace those of the image, or an empty list to keep them
+ * @param env the environment variables, whose values may be {@linkplain Template templates}
+ * @param labels the labels of the container, which are separate from those of the service
+ * @param hostname the host name inside the task, which may be a template, or null for the default
+ * @param workingDir the working directory inside the task, or null for the default
+ * @param user the name or id of the user, optionally as {@code user:group}, or null for the default
+ * @param groups the supplementary groups of the user
  * @param tty whether a terminal is allocated
  * @param openStdin whether standard input stays open
  * @param readOnly whether the root file system is read-only
- * @param init whether a small init process reaps children; null leaves it to the runtime
- * @param stopSignal name of the signal that asks the task to stop; null for that of the image, or
- *     SIGTERM
- * @param stopGracePeriod time between that signal and the kill; null for 10 s
- * @param health Docker's health check: a task gets traffic only when it is healthy, and is replaced
- *     when it is unhealthy; null for that of the image
- * @param probes startup, readiness and liveness checks beyond {@code health}
- * @param mounts mounts, each with another target
- * @param secrets secrets that the task can read
- * @param configs configs that the task can read
- * @param hosts extra lines {@code name -> address} for host look-ups; see {@link #hostAddresses}
- * @param dns resolver settings; null for those of the swarm
- * @param exposedPorts TCP ports that the program listens on, beyond those that its image declares
- * @param sysctls kernel parameters of the task's namespaces
- * @param privileges capabilities, privileged mode and devices, if the admission policy allows them
- * @param ulimits resource limits by name
- * @param moreHosts more addresses for the names in {@code hosts}
- * @param healthTimes other times for the image's health check, if {@code health} is null
- * @param hiddenEnv variables of the image that the task does not get; nodes of version 0.1.0, which
- *     took them for left out, pass them on
- * @param envOrder the order of the variables' names in the request, for clients that compare specs;
- *     empty for alphabetical order
- * @param oomScoreAdj how likely the kernel kills the task when memory runs out, -1000 to 1000
+ * @param init whether a small init process reaps child processes, or null for the runtime's default
+ * @param stopSignal the name or number of the signal that asks the task to stop, or null for the
+ *     image's signal or SIGTERM
+ * @param stopGracePeriod the time between the stop signal and the forced kill, or null for 10
+ *     seconds
+ * @param health the Docker-style health check, or null to use the image's check. A task receives
+ *     traffic only while it is healthy, and is replaced when it becomes unhealthy
+ * @param probes separate startup, readiness and liveness checks in addition to {@code health}, or
+ *     null for none
+ * @param mounts the mounts, which must have distinct targets
+ * @param secrets the secrets that the task can read
+ * @param configs the configs that the task can read
+ * @param hosts extra entries for the task's hosts file, from host name to address. See {@link
+ *     #hostAddresses()}
+ * @param dns the DNS resolver settings, or null for those of the swarm
+ * @param exposedPorts the TCP ports that the program listens on, in addition to those that its
+ *     image declares
+ * @param sysctls the kernel parameters to set in the task's namespaces
+ * @param privileges the capabilities, devices and other privileges of the task, or null for none.
+ *     The admission policy must allow them
+ * @param ulimits the process resource limits, which must have distinct names
+ * @param moreHosts additional addresses for host names that occur in {@code hosts}
+ * @param healthTimes overrides for the timing of the image's health check, or null for none. They
+ *     apply only if {@code health} is null
+ * @param hiddenEnv the names of the image's environment variables that the task must not receive.
+ *     Nodes of version 0.1.0 ignore this list and pass the variables on
+ * @param envOrder the names of the environment variables in the order of the request, or an empty
+ *     list for alphabetical order. The order is kept for clients that compare specs
+ * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000. A task
+ *     with a higher value is killed sooner, and the default is 0
  */
 @RecordBuilder
 public record ContainerSpec(
@@ -86,20 +99,63 @@ public record ContainerSpec(
     @SinceLevel(2) int oomScoreAdj)
     implements ContainerSpecBuilder.With {
 
-  /** Default time between stop signal and kill, the same as in Docker. */
+  /**
+   * The default time between the stop signal and the forced kill, which is 10 seconds as in Docker.
+   */
   public static final Duration DEFAULT_STOP_GRACE = Duration.ofSeconds(10);
 
   private static final int MAX_IMAGE_LENGTH = 512;
   private static final Pattern IMAGE =
       Pattern.compile(
-          "[a-zA-Z0-9][a-zA-Z0-9._-]*(:[0-9]+)?(/[a-zA-Z0-9][a-zA-Z0-9._-]*)*" // host, port and
-              // path
+          // registry host, port and repository path
+          "[a-zA-Z0-9][a-zA-Z0-9._-]*(:[0-9]+)?(/[a-zA-Z0-9][a-zA-Z0-9._-]*)*"
               + "(:[A-Za-z0-9_][A-Za-z0-9_.-]{0,127})?" // tag
               + "(@[a-z0-9]+(?:[.+_-][a-z0-9]+)*:[0-9a-fA-F]{32,})?"); // digest
   private static final Pattern ENV_NAME = Pattern.compile("[^=\\x00]+");
   private static final Pattern SIGNAL = Pattern.compile("(SIG)?[A-Z][A-Z0-9+-]*|[0-9]{1,2}");
 
-  /** With one address for each extra host, and without changes to the image's health check. */
+  /**
+   * Creates a container spec that has one address for each extra host, and that does not override
+   * the timing of the image's health check. It hides no environment variables and leaves the
+   * out-of-memory score unchanged.
+   *
+   * @param image the image reference in the form {@code name[:tag][@digest]}, which the node's
+   *     runtime resolves
+   * @param command the command that replaces the image's entry point, or an empty list to keep the
+   *     entry point
+   * @param args the arguments that replace those of the image, or an empty list to keep them
+   * @param env the environment variables, whose values may be {@linkplain Template templates}
+   * @param labels the labels of the container, which are separate from those of the service
+   * @param hostname the host name inside the task, which may be a template, or null for the default
+   * @param workingDir the working directory inside the task, or null for the default
+   * @param user the name or id of the user, optionally as {@code user:group}, or null for the
+   *     default
+   * @param groups the supplementary groups of the user
+   * @param tty whether a terminal is allocated
+   * @param openStdin whether standard input stays open
+   * @param readOnly whether the root file system is read-only
+   * @param init whether a small init process reaps child processes, or null for the runtime's
+   *     default
+   * @param stopSignal the name or number of the signal that asks the task to stop, or null for the
+   *     image's signal or SIGTERM
+   * @param stopGracePeriod the time between the stop signal and the forced kill, or null for 10
+   *     seconds
+   * @param health the Docker-style health check, or null to use the image's check
+   * @param probes separate startup, readiness and liveness checks in addition to {@code health}, or
+   *     null for none
+   * @param mounts the mounts, which must have distinct targets
+   * @param secrets the secrets that the task can read
+   * @param configs the configs that the task can read
+   * @param hosts extra entries for the task's hosts file, from host name to address
+   * @param dns the DNS resolver settings, or null for those of the swarm
+   * @param exposedPorts the TCP ports that the program listens on, in addition to those that its
+   *     image declares
+   * @param sysctls the kernel parameters to set in the task's namespaces
+   * @param privileges the capabilities, devices and other privileges of the task, or null for none
+   * @param ulimits the process resource limits, which must have distinct names
+   * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
+   *     a list contains duplicates
+   */
   public ContainerSpec(
       String image,
       List<String> command,
@@ -161,6 +217,52 @@ public record ContainerSpec(
         0);
   }
 
+  /**
+   * Creates and validates a container spec. Null lists and maps are treated as empty.
+   *
+   * @param image the image reference in the form {@code name[:tag][@digest]}, which the node's
+   *     runtime resolves
+   * @param command the command that replaces the image's entry point, or an empty list to keep the
+   *     entry point
+   * @param args the arguments that replace those of the image, or an empty list to keep them
+   * @param env the environment variables, whose values may be {@linkplain Template templates}
+   * @param labels the labels of the container, which are separate from those of the service
+   * @param hostname the host name inside the task, which may be a template, or null for the default
+   * @param workingDir the working directory inside the task, or null for the default
+   * @param user the name or id of the user, optionally as {@code user:group}, or null for the
+   *     default
+   * @param groups the supplementary groups of the user
+   * @param tty whether a terminal is allocated
+   * @param openStdin whether standard input stays open
+   * @param readOnly whether the root file system is read-only
+   * @param init whether a small init process reaps child processes, or null for the runtime's
+   *     default
+   * @param stopSignal the name or number of the signal that asks the task to stop, or null for the
+   *     image's signal or SIGTERM
+   * @param stopGracePeriod the time between the stop signal and the forced kill, or null for 10
+   *     seconds
+   * @param health the Docker-style health check, or null to use the image's check
+   * @param probes separate startup, readiness and liveness checks in addition to {@code health}, or
+   *     null for none
+   * @param mounts the mounts, which must have distinct targets
+   * @param secrets the secrets that the task can read
+   * @param configs the configs that the task can read
+   * @param hosts extra entries for the task's hosts file, from host name to address
+   * @param dns the DNS resolver settings, or null for those of the swarm
+   * @param exposedPorts the TCP ports that the program listens on, in addition to those that its
+   *     image declares
+   * @param sysctls the kernel parameters to set in the task's namespaces
+   * @param privileges the capabilities, devices and other privileges of the task, or null for none
+   * @param ulimits the process resource limits, which must have distinct names
+   * @param moreHosts additional addresses for host names that occur in {@code hosts}
+   * @param healthTimes overrides for the timing of the image's health check, or null for none
+   * @param hiddenEnv the names of the image's environment variables that the task must not receive
+   * @param envOrder the names of the environment variables in the order of the request, or an empty
+   *     list for alphabetical order
+   * @param oomScoreAdj the adjustment of the kernel's out-of-memory score, from -1000 to 1000
+   * @throws InvalidSpecException if the image is missing or malformed, another value is invalid, or
+   *     a list contains duplicates
+   */
   public ContainerSpec {
     command = Copies.list(command);
     args = Copies.list(args);
@@ -222,25 +324,35 @@ public record ContainerSpec(
     check.orThrow();
   }
 
-  /** This image with default values. */
+  /**
+   * {@return a spec that runs the given image with default settings}
+   *
+   * @param image the image reference, such as {@code nginx:1.27}
+   * @throws InvalidSpecException if the image reference is missing or malformed
+   */
   public static ContainerSpec of(String image) {
     return ContainerSpecBuilder.builder().image(image).build();
   }
 
-  /** Returns a builder with default values. */
+  /** {@return a new builder with default values, on which only the image must be set} */
   public static ContainerSpecBuilder builder() {
     return ContainerSpecBuilder.builder();
   }
 
-  /** The time between stop signal and kill that is in force. */
+  /**
+   * {@return the time between the stop signal and the forced kill, which is {@link
+   * #DEFAULT_STOP_GRACE} if this spec sets none}
+   */
   public Duration effectiveStopGrace() {
     return Copies.or(stopGracePeriod, DEFAULT_STOP_GRACE);
   }
 
   /**
-   * The health check that is in force.
+   * Returns the health check that applies to a task. A check in this spec takes precedence.
+   * Otherwise the image's check applies, with the timing overrides in {@link #healthTimes()}.
    *
-   * @param ofImage the health check of the image; null if it has none
+   * @param ofImage the image's health check, or null if the image has none
+   * @return the health check, or an empty optional if neither this spec nor the image has one
    */
   public Optional<HealthCheck> effectiveHealth(@Nullable HealthCheck ofImage) {
     if (health != null || ofImage == null) {
@@ -249,7 +361,10 @@ public record ContainerSpec(
     return Optional.of(healthTimes == null ? ofImage : healthTimes.applyTo(ofImage));
   }
 
-  /** All extra lines for host look-ups: the addresses of one name follow each other in order. */
+  /**
+   * {@return all extra entries for the task's hosts file} The addresses of each host name are
+   * adjacent, in the order in which they were given.
+   */
   public List<HostAddress> hostAddresses() {
     List<HostAddress> lines = new ArrayList<>();
     hosts.forEach(
@@ -260,7 +375,12 @@ public record ContainerSpec(
     return lines;
   }
 
-  /** The same with other extra lines for host look-ups; a name can have several addresses. */
+  /**
+   * {@return a copy of this spec with the given extra entries for the task's hosts file}
+   *
+   * @param lines the entries that replace the current ones. A host name may occur with several
+   *     addresses
+   */
   public ContainerSpec withHostAddresses(List<HostAddress> lines) {
     if (lines.isEmpty() && hosts.isEmpty()) {
       return this;
@@ -274,14 +394,17 @@ public record ContainerSpec(
     return withHosts(first).withMoreHosts(more);
   }
 
-  /** The secrets and configs that the task can read. */
+  /** {@return the references to all secrets and configs that the task can read, secrets first} */
   public List<PayloadReference> payloads() {
     List<PayloadReference> all = new ArrayList<>(secrets);
     all.addAll(configs);
     return all;
   }
 
-  /** Its probes, by the path at which a fault of one is told, such as {@code health.probe}. */
+  /**
+   * {@return the probes of all health checks in this spec, keyed by their field paths} A path such
+   * as {@code health.probe} is used to report validation faults.
+   */
   public Map<String, HealthCheck.Probe> probesByPath() {
     Map<String, HealthCheck.Probe> all = new LinkedHashMap<>();
     add(all, "health", health);
@@ -300,8 +423,22 @@ public record ContainerSpec(
     }
   }
 
-  /** A resource limit of the process, soft and hard. */
+  /**
+   * A resource limit of the task's process, as set by {@code ulimit}.
+   *
+   * @param name the name of the limit, such as {@code nofile}
+   * @param soft the soft limit, which must not exceed the hard limit
+   * @param hard the hard limit, or -1 for unlimited
+   */
   public record Ulimit(String name, long soft, long hard) {
+    /**
+     * Creates and validates a resource limit.
+     *
+     * @param name the name of the limit, such as {@code nofile}
+     * @param soft the soft limit, which must not exceed the hard limit
+     * @param hard the hard limit, or -1 for unlimited
+     * @throws InvalidSpecException if the name is blank, or the soft limit exceeds the hard limit
+     */
     public Ulimit {
       Check.of("Ulimit")
           .that(!name.isBlank(), Fault.Code.MISSING, "name", name, "a limit such as nofile")
@@ -310,8 +447,21 @@ public record ContainerSpec(
     }
   }
 
-  /** Resolver settings of a task. */
+  /**
+   * The DNS resolver settings of a task, which correspond to the entries of {@code resolv.conf}.
+   *
+   * @param nameservers the addresses of the name servers
+   * @param search the search domains
+   * @param options the resolver options, such as {@code ndots:2}
+   */
   public record DnsConfig(List<String> nameservers, List<String> search, List<String> options) {
+    /**
+     * Creates resolver settings. Null lists are treated as empty.
+     *
+     * @param nameservers the addresses of the name servers
+     * @param search the search domains
+     * @param options the resolver options, such as {@code ndots:2}
+     */
     public DnsConfig {
       nameservers = Copies.list(nameservers);
       search = Copies.list(search);

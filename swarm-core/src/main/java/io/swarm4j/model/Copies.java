@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Immutable copies with a deterministic order; null, which builders leave for "not set", becomes
- * empty.
+ * Creates immutable copies of collections with a deterministic iteration order. A null collection,
+ * which builders pass for a field that was not set, becomes an empty one.
  */
 final class Copies {
   private Copies() {}
@@ -18,7 +18,8 @@ final class Copies {
   }
 
   /**
-   * Sorted by key: {@code Map.copyOf} iterates in an order that differs from one JVM to the next.
+   * Returns an immutable copy of the map, sorted by key. {@code Map.copyOf} is not used because its
+   * iteration order differs between JVM runs.
    */
   static <V> Map<String, V> map(@Nullable Map<String, V> map) {
     return map == null || map.isEmpty()

@@ -1,22 +1,38 @@
 package io.swarm4j.model;
 
 /**
- * A service that must be in a given state before tasks start.
+ * Delays the tasks of a service until another service has reached a given state, like {@code
+ * depends_on} in a compose file. A service that is scaled to zero replicas satisfies every
+ * condition.
  *
- * @param service name of that service
- * @param condition the state
- * @param stopInReverse whether that service keeps running until these tasks have ended, when both
- *     are removed
+ * @param service the name of the service to wait for
+ * @param condition the state to wait for; null means {@link DependencyCondition#STARTED}
+ * @param stopInReverse whether the awaited service keeps running until the dependent tasks have
+ *     stopped, when both services are removed
  */
 public record Dependency(String service, DependencyCondition condition, boolean stopInReverse) {
 
-  /** States that can be waited for. */
+  /** The state that a service must reach before the tasks that depend on it start. */
   public enum DependencyCondition {
+    /** At least one task of the service is starting, is running or has completed. */
     STARTED,
+    /**
+     * At least one task of the service is running and has passed its health check, if it has one.
+     */
     HEALTHY,
+    /** The tasks of the service have completed successfully. */
     COMPLETED
   }
 
+  /**
+   * Creates and validates a dependency.
+   *
+   * @param service the name of the service to wait for
+   * @param condition the state to wait for; null means {@link DependencyCondition#STARTED}
+   * @param stopInReverse whether the awaited service keeps running until the dependent tasks have
+   *     stopped, when both services are removed
+   * @throws InvalidSpecException if the service name is null or blank
+   */
   public Dependency {
     condition = Copies.or(condition, DependencyCondition.STARTED);
     Check.of("Dependency")

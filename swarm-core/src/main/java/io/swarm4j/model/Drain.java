@@ -6,26 +6,28 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The drain of a node that is under way.
+ * The status of a node drain, during which the node's tasks move to other nodes.
  *
- * @param since when it began
- * @param until when the tasks end that have not left the node by then
- * @param tasks how many tasks the node had when it began
+ * @param since the time at which the drain began
+ * @param until the deadline at which the tasks that are still on the node are stopped
+ * @param tasks the number of tasks that the node had when the drain began
  */
 public record Drain(Instant since, Instant until, int tasks) {
   private static final String PREFIX = "swarm4j.drain.";
   private static final String TIMEOUT = "timeout";
   private static final Duration MAX_DURATION = Duration.ofDays(10_000);
 
-  /** How long tasks may stay on a drained node whose labels say nothing. */
+  /** The default time for which tasks may stay on a draining node, which is ten minutes. */
   public static final Duration USUAL_TIMEOUT = Duration.ofMinutes(10);
 
   /**
-   * How long tasks may stay on a node that is drained: its label {@code swarm4j.drain.timeout}, or
-   * ten minutes.
+   * Returns the time for which tasks may stay on a draining node.
    *
-   * @throws InvalidSpecException with every label that begins with {@code swarm4j.drain.} and is
-   *     not known, or has a value that it cannot have
+   * @param labels the labels of the node
+   * @return the value of the label {@code swarm4j.drain.timeout}, or ten minutes if that label is
+   *     absent
+   * @throws InvalidSpecException if a label with the prefix {@code swarm4j.drain.} is unknown or
+   *     has an invalid value
    */
   public static Duration timeout(Map<String, String> labels) {
     if (!LabelReader.isAny(PREFIX, labels)) {
@@ -38,10 +40,13 @@ public record Drain(Instant since, Instant until, int tasks) {
   }
 
   /**
-   * Labels of a node with the time that tasks may stay when it is drained, added to others.
+   * {@return a copy of a node's labels in which {@code swarm4j.drain.timeout} is set to the given
+   * timeout}
    *
-   * @param timeout in whole seconds if it is longer than one; zero ends all tasks at once, as in
-   *     Docker
+   * @param labels the current labels of the node
+   * @param timeout the time for which tasks may stay on the draining node. A timeout of more than
+   *     one second is truncated to whole seconds. Zero stops all tasks immediately, as in Docker
+   * @throws InvalidSpecException if the timeout is negative or longer than 10,000 days
    */
   public static Map<String, String> addedTo(Map<String, String> labels, Duration timeout) {
     Check.of("Drain")

@@ -4,22 +4,35 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the allocator gave to a service.
+ * The published ports and virtual IP addresses that the swarm has allocated to a service.
  *
- * @param ports published ports, dynamic ones filled in
- * @param virtualIps one address per network that the service is attached to; empty in dnsrr mode
+ * @param ports the published ports, including the numbers of dynamically assigned ports
+ * @param virtualIps one virtual address for each network of the service, or an empty list in DNS
+ *     round-robin mode
  */
 public record Endpoint(List<PortSpec> ports, List<VirtualIp> virtualIps) {
 
-  /** Nothing allocated. */
+  /** An endpoint without any ports or addresses. */
   public static final Endpoint NONE = new Endpoint(List.of(), List.of());
 
+  /**
+   * Creates an endpoint. Null lists are treated as empty.
+   *
+   * @param ports the published ports, including the numbers of dynamically assigned ports
+   * @param virtualIps one virtual address for each network of the service, or an empty list in DNS
+   *     round-robin mode
+   */
   public Endpoint {
     ports = Copies.list(ports);
     virtualIps = Copies.list(virtualIps);
   }
 
-  /** The service's address on a network, if it has one. */
+  /**
+   * {@return the service's virtual IP address on the given network, or null if it has no address
+   * there}
+   *
+   * @param network the id of the network
+   */
   public @Nullable Ip virtualIp(NetworkId network) {
     for (VirtualIp vip : virtualIps) {
       if (vip.network().equals(network)) {
@@ -36,6 +49,11 @@ public record Endpoint(List<PortSpec> ports, List<VirtualIp> virtualIps) {
         && virtualIps.equals(that.virtualIps);
   }
 
-  /** A service's address on one network. */
+  /**
+   * The virtual IP address of a service on one network.
+   *
+   * @param network the id of the network
+   * @param address the address, whose connections are balanced across the service's tasks
+   */
   public record VirtualIp(NetworkId network, Ip address) {}
 }

@@ -3,24 +3,37 @@ package io.swarm4j.model;
 import java.util.List;
 
 /**
- * How clients reach a service.
+ * Specifies how clients reach a service. See {@code docs/networking.md} in the manual.
  *
- * @param mode what its name resolves to
- * @param ports published ports
+ * @param mode how the service's name resolves in DNS; null means {@link EndpointMode#VIP}
+ * @param ports the ports to publish
  */
 public record EndpointSpec(EndpointMode mode, List<PortSpec> ports) {
 
-  /** What the name of a service resolves to. */
+  /** Specifies how the name of a service resolves in DNS. */
   public enum EndpointMode {
-    /** One virtual address, balanced over the tasks. */
+    /**
+     * The name resolves to one virtual IP address, whose connections are balanced across the tasks.
+     */
     VIP,
-    /** The addresses of the tasks. */
+    /**
+     * The name resolves to the addresses of the individual tasks, which is known as DNS
+     * round-robin.
+     */
     DNSRR
   }
 
-  /** A virtual address without published ports. */
+  /** The default endpoint spec, which has a virtual IP address and publishes no ports. */
   public static final EndpointSpec NONE = new EndpointSpec(EndpointMode.VIP, List.of());
 
+  /**
+   * Creates and validates an endpoint spec.
+   *
+   * @param mode how the service's name resolves in DNS; null means {@link EndpointMode#VIP}
+   * @param ports the ports to publish
+   * @throws InvalidSpecException if a port is published twice, or an ingress port is combined with
+   *     {@link EndpointMode#DNSRR}
+   */
   public EndpointSpec {
     mode = Copies.or(mode, EndpointMode.VIP);
     ports = Copies.list(ports);
@@ -41,7 +54,12 @@ public record EndpointSpec(EndpointMode mode, List<PortSpec> ports) {
     check.orThrow();
   }
 
-  /** Publishes the given ports behind a virtual address. */
+  /**
+   * {@return an endpoint spec with a virtual IP address that publishes the given ports}
+   *
+   * @param ports the ports to publish
+   * @throws InvalidSpecException if a port is published twice
+   */
   public static EndpointSpec publish(PortSpec... ports) {
     return new EndpointSpec(EndpointMode.VIP, List.of(ports));
   }

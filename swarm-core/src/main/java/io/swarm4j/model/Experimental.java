@@ -7,8 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks types and packages for users whose form is not settled yet: a later version may deprecate
- * them in favor of a better one. What a release has offered keeps working all the same.
+ * Marks a public type or package whose design is not final. A later version may deprecate it in
+ * favor of a better API, but code that uses a released version of it keeps working.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

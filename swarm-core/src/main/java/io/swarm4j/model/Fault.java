@@ -3,49 +3,64 @@ package io.swarm4j.model;
 import io.swarm4j.model.internal.Disclosure;
 
 /**
- * One thing that is wrong with a request.
+ * One validation error in a request. An {@link InvalidSpecException} carries a list of faults.
  *
- * @param code what kind of mistake it is, stable across releases
- * @param path the field at fault, such as {@code task.container.image} or {@code
+ * @param code the kind of error, which is stable across releases
+ * @param path the path of the invalid field, such as {@code task.container.image} or {@code
  *     endpoint.ports[1].published}
- * @param value the value that was refused, as text
- * @param accepted what would have been accepted
+ * @param value the rejected value, as text
+ * @param accepted a description of the values that would have been accepted
  */
 public record Fault(Code code, String path, String value, String accepted) {
 
-  /** Hides a join token or key that was given in place of something else. */
+  /**
+   * Creates a fault. Any join token or key in the value is hidden, in case the user passed it in
+   * the wrong field.
+   *
+   * @param code the kind of error, which is stable across releases
+   * @param path the path of the invalid field, such as {@code task.container.image} or {@code
+   *     endpoint.ports[1].published}
+   * @param value the rejected value, as text
+   * @param accepted a description of the values that would have been accepted
+   */
   public Fault {
     if (value != null) {
       value = Disclosure.withoutCredentials(value);
     }
   }
 
-  /** Kinds of mistakes. */
+  /** The kinds of validation errors. */
   public enum Code {
-    /** The value itself is malformed or out of range. */
+    /** The value is malformed or out of range. */
     INVALID,
     /** A required value is absent. */
     MISSING,
-    /** A value stands twice where it may stand once. */
+    /** A value that must be unique occurs more than once. */
     DUPLICATE,
-    /** A reference names something that does not exist. */
+    /** A reference names an object that does not exist. */
     UNKNOWN_REFERENCE,
-    /** Two values exclude each other. */
+    /** The value cannot be combined with another setting. */
     CONTRADICTION,
-    /** Something else in the swarm already holds what is asked for. */
+    /**
+     * Another object in the swarm already uses the requested resource, such as a port or a subnet.
+     */
     IN_USE,
-    /** A feature that this build or node does not support. */
+    /** The request needs a feature that this build or node does not support. */
     UNSUPPORTED
   }
 
-  /** This fault with its path below {@code parent}. */
+  /**
+   * {@return a copy of this fault whose path is prefixed with the path of an enclosing field}
+   *
+   * @param parent the path of the enclosing field
+   */
   public Fault under(String parent) {
     String joined =
         path.isEmpty() ? parent : path.startsWith("[") ? parent + path : parent + "." + path;
     return new Fault(code, joined, value, accepted);
   }
 
-  /** A sentence with place, value and remedy. */
+  /** Returns a message that names the field, the rejected value and the accepted values. */
   @Override
   public String toString() {
     return switch (code) {

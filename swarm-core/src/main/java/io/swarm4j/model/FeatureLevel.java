@@ -6,19 +6,20 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * What the nodes of a swarm understand of each other, as one number. It is the version of the node
- * protocol, too.
+ * Defines feature levels, which version the stored data and the protocol between nodes with a
+ * single number.
  *
- * <p>A new version knows a higher level than the former one, and reads all lower ones. Nodes of
- * both may make up a swarm; what only the new one understands is marked with {@link SinceLevel} and
- * is not written before all nodes know it. The swarm's own level is part of its state: {@link
- * Cluster#featureLevel}.
+ * <p>Each release supports a higher level than its predecessor, and can read all lower levels.
+ * Nodes of different releases can therefore form one swarm. Data that only a newer release
+ * understands is annotated with {@link SinceLevel}, and is not written until all nodes support its
+ * level. The current level of a swarm is stored in {@link Cluster#featureLevel()}. See {@code
+ * docs/compatibility.md} in the manual.
  */
 public final class FeatureLevel {
-  /** That of version 0.1.0, which did not know of levels. */
+  /** The feature level of version 0.1.0, which was released before levels were introduced. */
   public static final int FIRST = 1;
 
-  /** The newest one that this version knows. */
+  /** The highest feature level that this version supports. */
   public static final int LATEST = 5;
 
   private FeatureLevel() {}
@@ -34,9 +35,16 @@ public final class FeatureLevel {
   }
 
   /**
-   * Names of the nodes that keep a swarm from a level: those that do not know it, and managers that
-   * are down. Such a manager may return to an earlier version, which would read the log without
-   * what it does not know; a worker would be refused.
+   * Returns the nodes that prevent the swarm from moving to a feature level. These are the nodes
+   * that are up but do not support the level, and all managers that are down.
+   *
+   * <p>A manager that is down might return with an older version, which would silently skip the
+   * parts of the log that it does not understand. A worker that is down does not block the level,
+   * because it would be rejected if it returned with an older version.
+   *
+   * @param nodes all nodes of the swarm
+   * @param level the intended feature level
+   * @return the sorted host names, with {@code (down)} appended for nodes that are down
    */
   public static List<String> lagging(Collection<Node> nodes, int level) {
     return nodes.stream()

@@ -5,20 +5,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field in which two specs differ.
+ * A field whose value differs between two specs.
  *
- * @param path the field, as in {@link Fault#path}: {@code task.container.image}, {@code
- *     task.container.env.MODE} or {@code endpoint.ports[1]}
- * @param before its value in the first spec, as text; null if it has none
- * @param after its value in the second
+ * @param path the path of the field, such as {@code task.container.env.MODE} or {@code
+ *     endpoint.ports[1]}
+ * @param before the value in the first spec as text, or null if the field is not set there
+ * @param after the value in the second spec as text, or null if the field is not set there
  */
 public record FieldChange(String path, @Nullable String before, @Nullable String after) {
 
   /**
-   * All fields in which two specs of one type differ, in the order in which they are declared.
+   * Compares two specs of the same type. Nested records, maps and lists are compared element by
+   * element, and any other value is compared as a whole. Sensitive values are not hidden in the
+   * result.
    *
-   * <p>Records and maps are compared by their parts, lists element by element; whatever else
-   * differs is one change.
+   * @param <T> the type of the specs
+   * @param before the first spec
+   * @param after the second spec
+   * @return the fields that differ, in the order of their declaration
    */
   public static <T extends Record> List<FieldChange> between(T before, T after) {
     return RecordText.allChanges(before, after);

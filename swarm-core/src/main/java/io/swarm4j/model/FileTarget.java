@@ -4,24 +4,35 @@ import java.util.Arrays;
 import java.util.Set;
 
 /**
- * The file inside a task that has the content of a secret or config.
+ * The path, owner and permissions of the file through which a task reads a secret or config.
  *
- * @param name file name, or an absolute path
- * @param uid owner
- * @param gid group
- * @param mode permission bits
+ * @param name a file name or an absolute path. A relative name is resolved against {@code
+ *     /run/secrets/} for a secret, and against {@code /} for a config
+ * @param uid the id of the user that owns the file
+ * @param gid the id of the group that owns the file
+ * @param mode the Unix permission bits, such as {@code 0444}
  */
 public record FileTarget(String name, String uid, String gid, int mode) {
 
-  /** Read-only for everybody, as in Docker. */
+  /** The default file permissions, which let all users read the file, as in Docker. */
   public static final int DEFAULT_MODE = 0444;
 
-  /** The folder of secrets inside a task, where their target is no absolute path. */
+  /** The directory inside a task that contains the secrets whose target is not an absolute path. */
   public static final String SECRETS = "/run/secrets/";
 
   private static final Set<String> LEAVES = Set.of(".", "..");
   private static final int MODE_BITS = 07777;
 
+  /**
+   * Creates and validates a file target.
+   *
+   * @param name a file name or an absolute path
+   * @param uid the id of the user that owns the file
+   * @param gid the id of the group that owns the file
+   * @param mode the Unix permission bits, such as {@code 0444}
+   * @throws InvalidSpecException if the name is blank, ends with a slash or has a {@code .} or
+   *     {@code ..} segment, or the mode is out of range
+   */
   public FileTarget {
     Check.of("FileTarget")
         .that(name != null && !name.isBlank(), Fault.Code.MISSING, "name", name, "a file name")
@@ -40,19 +51,32 @@ public record FileTarget(String name, String uid, String gid, int mode) {
         .orThrow();
   }
 
-  /** Owned by root, readable by all. */
+  /**
+   * {@return a target for a file that is owned by root and readable by all users}
+   *
+   * @param name a file name or an absolute path
+   * @throws InvalidSpecException if the name is not a valid file path
+   */
   public static FileTarget of(String name) {
     return new FileTarget(name, "0", "0", DEFAULT_MODE);
   }
 
   /**
-   * The absolute path inside the task, if the file stands in {@code folder} unless it says else.
+   * {@return the absolute path of this file inside the task}
+   *
+   * @param folder the directory against which a relative name is resolved, with a trailing slash
    */
   public String pathIn(String folder) {
     return absolute(folder, name);
   }
 
-  /** What a path means that is written for a folder inside a task; several slashes are one. */
+  /**
+   * Resolves a path inside a task, and collapses repeated slashes.
+   *
+   * @param folder the directory against which a relative path is resolved, with a trailing slash
+   * @param path a relative or absolute path
+   * @return the absolute path
+   */
   public static String absolute(String folder, String path) {
     return (path.startsWith("/") ? path : folder + path).replaceAll("/{2,}", "/");
   }

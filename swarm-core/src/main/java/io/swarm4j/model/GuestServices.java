@@ -5,19 +5,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Services that stand for a container which a user has made on the engine of a node. The task of
- * such a service holds the container's addresses. The swarm can neither move nor end the container,
- * so the task stays whatever happens to the node, short of its removal.
+ * Identifies guest services. A guest service is a placeholder for a standalone container that a
+ * user has created directly on a node's Docker Engine, and its task holds the container's network
+ * addresses.
+ *
+ * <p>The swarm can neither move nor stop such a container. The task therefore stays on its node
+ * until the node is removed, even if the node is drained or down.
  */
 @Internal
 public final class GuestServices {
-  /** Marks them; its value is the container's name, if it was given one. */
+  /**
+   * The label that marks a guest service, which represents a standalone container. Its value is the
+   * container's name, if the user gave it one.
+   */
   public static final String LABEL = "io.swarm4j.guest";
 
-  /** Has the id of the container, once its engine has made it. */
+  /**
+   * The service label that holds the id of the standalone container, once the Docker Engine has
+   * created it.
+   */
   public static final String CONTAINER_LABEL = LABEL + ".container";
 
-  /** A label of the container: the name server that its node has put before the client's own. */
+  /**
+   * The container label that holds the address of the DNS server that the node has inserted before
+   * the servers that the client requested.
+   */
   public static final String SERVER_LABEL = LABEL + ".dns";
 
   private static final int SHORT_ID = 12;
@@ -25,8 +37,12 @@ public final class GuestServices {
   private GuestServices() {}
 
   /**
-   * What a container is called by its engine: its name, and the beginning of its id, which is its
-   * host name unless it was given one. None for other services.
+   * Returns the names by which the Docker Engine knows the standalone container that a guest
+   * service represents. These are the container's name and its short id, which is also its default
+   * host name.
+   *
+   * @param spec the spec of a service
+   * @return the names, or an empty list if the service is not a guest service
    */
   public static List<String> names(ServiceSpec spec) {
     String id = spec.labels().getOrDefault(CONTAINER_LABEL, "");
@@ -39,17 +55,30 @@ public final class GuestServices {
         .toList();
   }
 
-  /** Whether a service stands for such a container. */
+  /**
+   * {@return whether the service is a placeholder for a standalone container}
+   *
+   * @param spec the spec of the service
+   */
   public static boolean isGuest(ServiceSpec spec) {
     return spec.labels().containsKey(LABEL);
   }
 
-  /** The placement of one whose container is on a node. */
+  /**
+   * {@return the placement that pins a guest service to the node of its standalone container}
+   *
+   * @param node the id of the container's node
+   */
   public static Placement on(NodeId node) {
     return Placement.constrained("node.id==" + node);
   }
 
-  /** The node of its container; null if it stands for none. */
+  /**
+   * {@return the node of the standalone container that a service represents, or null if the service
+   * is not a guest service}
+   *
+   * @param spec the spec of the service
+   */
   public static @Nullable NodeId nodeOf(ServiceSpec spec) {
     if (!isGuest(spec) || spec.task().placement().constraints().size() != 1) {
       return null;

@@ -6,14 +6,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the swarm checks the health of a task.
+ * Specifies how the swarm checks the health of a task.
  *
- * @param probe the check
- * @param interval time between probes; null for 30 s
- * @param timeout a probe that takes longer has failed; null for 30 s
- * @param retries number of failures in a row that make a task unhealthy; 0 for 3
- * @param startPeriod failures during this time after the start do not count; null for none
- * @param startInterval time between probes during the start period; null for 5 s
+ * <pre>{@code
+ * HealthCheck check =
+ *     HealthCheckBuilder.builder()
+ *         .probe(new HealthCheck.Probe.Http(8080, "/health"))
+ *         .interval(Duration.ofSeconds(5))
+ *         .retries(3)
+ *         .build();
+ * swarm.services().apply(ServiceSpec.of("web", "shop:1").withHealthCheck(check));
+ * }</pre>
+ *
+ * <p>With this check, a task receives traffic after its first successful probe, and is replaced
+ * after three consecutive failures. A duration of zero selects the default, as null does. Any other
+ * duration must be at least 1 ms. See {@code docs/health.md} in the manual.
+ *
+ * @param probe the test that is run against the task
+ * @param interval the time between two probes, or null for 30 seconds
+ * @param timeout the time after which a probe counts as failed, or null for 30 seconds
+ * @param retries the number of consecutive failures that make a task unhealthy, or 0 for the
+ *     default of 3
+ * @param startPeriod the time after the task's start during which failures are not counted, or null
+ *     for none
+ * @param startInterval the time between two probes during the start period, or null for 5 seconds
  */
 @RecordBuilder
 public record HealthCheck(
@@ -25,12 +41,26 @@ public record HealthCheck(
     @Nullable Duration startInterval)
     implements HealthCheckBuilder.With {
 
-  /** Turns the image's check off. */
+  /** A health check that disables the check that the image defines. */
   public static final HealthCheck DISABLED =
       new HealthCheck(new Probe.Disabled(), null, null, 0, null, null);
 
   private static final Duration MIN_DURATION = Duration.ofMillis(1);
 
+  /**
+   * Creates and validates a health check.
+   *
+   * @param probe the test that is run against the task
+   * @param interval the time between two probes, or null for 30 seconds
+   * @param timeout the time after which a probe counts as failed, or null for 30 seconds
+   * @param retries the number of consecutive failures that make a task unhealthy, or 0 for the
+   *     default of 3
+   * @param startPeriod the time after the task's start during which failures are not counted, or
+   *     null for none
+   * @param startInterval the time between two probes during the start period, or null for 5 seconds
+   * @throws InvalidSpecException if the probe is missing, the number of retries is negative, or a
+   *     duration is out of range
+   */
   public HealthCheck {
     Check check = Check.of("HealthCheck").present(probe, "probe");
     checkTimes(check, interval, timeout, retries, startPeriod, startInterval).orThrow();
@@ -60,13 +90,24 @@ public record HealthCheck(
         "0 (default) or at least 1ms");
   }
 
-  /** The kinds of probes. */
+  /** The test that a health check runs against a task, such as a command or an HTTP request. */
   public sealed interface Probe {
-    /** No probe at all. */
+    /** A probe that is never run. It disables the health check that the image defines. */
     record Disabled() implements Probe {}
 
-    /** A command inside the task; exit code 0 is healthy. */
+    /**
+     * A probe that runs a command inside the task, without a shell. The probe succeeds if the
+     * command exits with code 0.
+     *
+     * @param command the program and its arguments
+     */
     record Exec(List<String> command) implements Probe {
+      /**
+       * Creates a probe that runs a command.
+       *
+       * @param command the program and its arguments
+       * @throws InvalidSpecException if the command is null or empty
+       */
       public Exec {
         command = Copies.list(command);
         Check.of("Probe.Exec")
@@ -75,8 +116,19 @@ public record HealthCheck(
       }
     }
 
-    /** A command line for the task's shell; exit code 0 is healthy. */
+    /**
+     * A probe that runs a command line with the task's shell. The probe succeeds if the shell exits
+     * with code 0.
+     *
+     * @param line the command line
+     */
     record Shell(String line) implements Probe {
+      /**
+       * Creates a probe that runs a shell command line.
+       *
+       * @param line the command line
+       * @throws InvalidSpecException if the command line is null or blank
+       */
       public Shell {
         Check.of("Probe.Shell")
             .that(
@@ -85,8 +137,22 @@ public record HealthCheck(
       }
     }
 
-    /** A GET request; an answer from 200 to 399 is healthy. */
+    /**
+     * A probe that sends an HTTP GET request to the task. The probe succeeds if the response has a
+     * status from 200 to 399.
+     *
+     * @param port the port on which the task listens, from 1 to 65535
+     * @param path the request path, which must start with a slash
+     */
     record Http(int port, String path) implements Probe {
+      /**
+       * Creates a probe that sends an HTTP request.
+       *
+       * @param port the port on which the task listens, from 1 to 65535
+       * @param path the request path, which must start with a slash
+       * @throws InvalidSpecException if the port is out of range, or the path does not start with a
+       *     slash
+       */
       public Http {
         Check.of("Probe.Http")
             .that(port >= 1 && port <= 65535, "port", port, "1 to 65535")
@@ -95,8 +161,19 @@ public record HealthCheck(
       }
     }
 
-    /** A TCP connection; healthy if the task accepts it. */
+    /**
+     * A probe that opens a TCP connection to the task. The probe succeeds if the task accepts the
+     * connection.
+     *
+     * @param port the port on which the task listens, from 1 to 65535
+     */
     record Tcp(int port) implements Probe {
+      /**
+       * Creates a probe that opens a TCP connection.
+       *
+       * @param port the port on which the task listens, from 1 to 65535
+       * @throws InvalidSpecException if the port is out of range
+       */
       public Tcp {
         Check.of("Probe.Tcp")
             .that(port >= 1 && port <= 65535, "port", port, "1 to 65535")
@@ -104,8 +181,19 @@ public record HealthCheck(
       }
     }
 
-    /** A check that the embedding program registered under a name. */
+    /**
+     * A probe that calls Java code which the embedding application has registered as a health
+     * check.
+     *
+     * @param name the name under which the check is registered
+     */
     record Callback(String name) implements Probe {
+      /**
+       * Creates a probe that calls a registered check.
+       *
+       * @param name the name under which the check is registered
+       * @throws InvalidSpecException if the name is null or blank
+       */
       public Callback {
         Check.of("Probe.Callback")
             .that(

@@ -4,13 +4,16 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Other times for the health check that an image brings along.
+ * Overrides the timing of the health check that an image defines, and keeps the image's probe.
  *
- * @param interval time between probes; null keeps the image's
- * @param timeout a probe that takes longer has failed; null keeps the image's
- * @param retries failures in a row that make a task unhealthy; 0 keeps the image's
- * @param startPeriod failures during this time after the start do not count; null keeps the image's
- * @param startInterval time between probes during the start period; null keeps the image's
+ * @param interval the time between two probes, or null to keep the image's value
+ * @param timeout the time after which a probe counts as failed, or null to keep the image's value
+ * @param retries the number of consecutive failures that make a task unhealthy, or 0 to keep the
+ *     image's value
+ * @param startPeriod the time after the task's start during which failures are not counted, or null
+ *     to keep the image's value
+ * @param startInterval the time between two probes during the start period, or null to keep the
+ *     image's value
  */
 public record HealthTimes(
     @Nullable Duration interval,
@@ -19,18 +22,38 @@ public record HealthTimes(
     @Nullable Duration startPeriod,
     @Nullable Duration startInterval) {
 
+  /**
+   * Creates and validates timing overrides.
+   *
+   * @param interval the time between two probes, or null to keep the image's value
+   * @param timeout the time after which a probe counts as failed, or null to keep the image's value
+   * @param retries the number of consecutive failures that make a task unhealthy, or 0 to keep the
+   *     image's value
+   * @param startPeriod the time after the task's start during which failures are not counted, or
+   *     null to keep the image's value
+   * @param startInterval the time between two probes during the start period, or null to keep the
+   *     image's value
+   * @throws InvalidSpecException if the number of retries is negative, or a duration is neither
+   *     zero nor between 1 ms and 292 years
+   */
   public HealthTimes {
     HealthCheck.checkTimes(
             Check.of("HealthCheck"), interval, timeout, retries, startPeriod, startInterval)
         .orThrow();
   }
 
-  /** Whether it keeps all of the image's times. */
+  /**
+   * {@return whether no value is overridden, so that the image's health check applies unchanged}
+   */
   public boolean isEmpty() {
     return equals(new HealthTimes(null, null, 0, null, null));
   }
 
-  /** The image's check with these times. */
+  /**
+   * {@return a copy of the image's health check with these overrides applied}
+   *
+   * @param ofImage the health check that the image defines
+   */
   public HealthCheck applyTo(HealthCheck ofImage) {
     return new HealthCheck(
         ofImage.probe(),

@@ -5,17 +5,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A release that replaces no task yet, as its {@link UpdatePolicy} asks. Meanwhile all tasks but
- * the canaries run the stable release, also those that replace others or fill new slots.
+ * The status of a held release. A release is a change to what a service's tasks run. It is held
+ * while its {@link UpdatePolicy} makes it wait for jobs, canary tasks or approval before any task
+ * is replaced.
  *
- * @param stage what it waits for
- * @param since when that stage began
- * @param stableVersion version of the spec that runs meanwhile; 0 if the service is new, and has no
- *     tasks yet
- * @param version first version of the spec that canaries may run
- * @param firstRuns for each job, the number of its first run that counts for this release
- * @param completedJobs the jobs that have completed such a run
- * @param promoted whether it was promoted by hand, which takes effect when it is ready
+ * <p>During the hold, all tasks except the canaries run the previous, stable spec. This includes
+ * replacement tasks and the tasks of new slots. See {@code docs/releases.md} in the manual.
+ *
+ * @param stage the event that the release is waiting for
+ * @param since the time at which the current stage began
+ * @param stableVersion the version of the spec that runs during the hold, or 0 if the service is
+ *     new and has no tasks yet
+ * @param version the lowest spec version that canaries may run
+ * @param firstRuns the number of the first run that counts for this release, for each job by name
+ * @param completedJobs the names of the jobs that have completed a run for this release
+ * @param promoted whether a user has promoted the release. The promotion takes effect once the
+ *     release is ready
  */
 public record Hold(
     Stage stage,
@@ -26,31 +31,59 @@ public record Hold(
     List<String> completedJobs,
     boolean promoted) {
 
-  /** What a held release waits for. */
+  /** The stage of a held release, which identifies what the release is waiting for. */
   public enum Stage {
-    /** For its jobs to complete. */
+    /** The release is waiting for the jobs in {@link UpdatePolicy#before()} to complete. */
     JOBS,
-    /** For its canaries to be ready. */
+    /** The release is waiting for its canary tasks to become ready. */
     CANARIES,
-    /** For its promotion, by hand or after the healthy time. */
+    /**
+     * The release is waiting to be promoted, either by a user or automatically after {@link
+     * UpdatePolicy#promoteAfter()}.
+     */
     READY,
-    /** For a user's decision, because a job or a canary has failed. */
+    /**
+     * A job or a canary task has failed, and the release is waiting for a user to retry or abort
+     * it.
+     */
     FAILED
   }
 
+  /**
+   * Creates the status of a held release. Null collections are treated as empty.
+   *
+   * @param stage the event that the release is waiting for
+   * @param since the time at which the current stage began
+   * @param stableVersion the version of the spec that runs during the hold, or 0 if the service is
+   *     new and has no tasks yet
+   * @param version the lowest spec version that canaries may run
+   * @param firstRuns the number of the first run that counts for this release, for each job by name
+   * @param completedJobs the names of the jobs that have completed a run for this release
+   * @param promoted whether a user has promoted the release
+   */
   public Hold {
     firstRuns = Copies.map(firstRuns);
     completedJobs = Copies.list(completedJobs);
   }
 
-  /** The same in a stage, which begins now unless it is the current one. */
+  /**
+   * {@return a copy of this hold in the given stage, or this hold if it is already in that stage}
+   *
+   * @param next the stage to enter
+   * @param now the current time, which is recorded as the start of the new stage
+   */
   public Hold in(Stage next, Instant now) {
     return next == stage
         ? this
         : new Hold(next, now, stableVersion, version, firstRuns, completedJobs, promoted);
   }
 
-  /** The same with another account of its jobs. */
+  /**
+   * {@return a copy of this hold with updated progress of the jobs that run before the release}
+   *
+   * @param first the number of the first run that counts for this release, for each job by name
+   * @param completed the names of the jobs that have completed such a run
+   */
   public Hold withJobs(Map<String, Integer> first, List<String> completed) {
     return new Hold(stage, since, stableVersion, version, first, completed, promoted);
   }

@@ -1,12 +1,21 @@
 package io.swarm4j.model;
 
 /**
- * An address under which a task finds a host, beside what name servers say.
+ * An extra entry for a task's hosts file, which maps a host name to an address without DNS.
  *
- * @param name the host
- * @param address IPv4 or IPv6 address, or {@code host-gateway} for that of the task's node
+ * @param name the host name
+ * @param address an IPv4 or IPv6 address, or {@code host-gateway} for the address of the task's
+ *     node
  */
 public record HostAddress(String name, String address) {
+  /**
+   * Creates and validates an entry for the hosts file.
+   *
+   * @param name the host name
+   * @param address an IPv4 or IPv6 address, or {@code host-gateway} for the address of the task's
+   *     node
+   * @throws InvalidSpecException if the name or the address is blank
+   */
   public HostAddress {
     Check.of("HostAddress")
         .that(!name.isBlank(), Fault.Code.MISSING, "name", name, "the name of a host")

@@ -2,21 +2,32 @@ package io.swarm4j.model;
 
 import java.util.regex.Pattern;
 
-/** What the host name of a node may be: whatever machines call themselves, in one word. */
+/**
+ * Validates the host names of nodes. The rules are deliberately loose, to accept the names that
+ * real machines have. A name has at most 253 letters, digits, dots, hyphens and underscores, and
+ * does not start with a dot or hyphen.
+ */
 public final class HostNames {
   private static final Pattern FORM = Pattern.compile("[\\p{L}\\p{N}_][\\p{L}\\p{N}._-]{0,252}");
 
   private HostNames() {}
 
-  /** Whether it is one; a node without a name is called by its id. */
+  /**
+   * {@return whether the text is a valid host name for a node} The empty string is valid, because a
+   * node without a name is identified by its id.
+   *
+   * @param name the host name to check
+   */
   public static boolean isValid(String name) {
     return name.isEmpty() || FORM.matcher(name).matches();
   }
 
   /**
-   * The same name.
+   * Checks that the text is a valid host name for a node.
    *
-   * @throws InvalidSpecException if it is none
+   * @param name the host name to check
+   * @return the given name
+   * @throws InvalidSpecException if the name is not valid
    */
   public static String require(String name) {
     Check.of("Node")

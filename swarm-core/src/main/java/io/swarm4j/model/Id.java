@@ -1,9 +1,10 @@
 package io.swarm4j.model;
 
 /**
- * The identity of an object in the swarm: 128 bits, written as 25 characters of base 36.
+ * The id of an object in the swarm. An id has 128 bits, and is written as 25 characters in base 36.
  *
- * <p>Ids are values; two ids of different types are never equal. They order like their text form.
+ * <p>Ids are immutable values, and ids of different types are never equal. Their natural order is
+ * the same as the order of their text forms.
  */
 public sealed interface Id extends Comparable<Id>
     permits ClusterId,
@@ -18,13 +19,13 @@ public sealed interface Id extends Comparable<Id>
         UsageAccountId,
         VolumeId {
 
-  /** The upper 64 bits. */
+  /** {@return the upper 64 bits of this id} */
   long hi();
 
-  /** The lower 64 bits. */
+  /** {@return the lower 64 bits of this id} */
   long lo();
 
-  /** Length of every id's text form, in characters. */
+  /** The number of characters in the text form of every id. */
   int TEXT_LENGTH = 25;
 
   @Override

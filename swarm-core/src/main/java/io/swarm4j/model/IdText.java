@@ -5,11 +5,11 @@ import java.util.Objects;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Text form of ids: base 36, lower case, padded to 25 characters. */
+/** Formats and parses ids, which are written as 25 lower-case base-36 digits with leading zeros. */
 final class IdText {
   private static final int RADIX = 36;
 
-  /** Digits that are worked on together, and how many numbers they have. */
+  /** The number of base-36 digits that are converted in one step. */
   private static final int GROUP = 5;
 
   private static final long GROUP_RADIX = (long) RADIX * RADIX * RADIX * RADIX * RADIX;
@@ -46,7 +46,10 @@ final class IdText {
     return constructor.apply(limbs[0] << LIMB | limbs[1], limbs[2] << LIMB | limbs[3]);
   }
 
-  /** The number in parts of 32 bits, the highest first; null if the text is no id. */
+  /**
+   * Parses an id into four 32-bit limbs, most significant first. Returns null if the text is not a
+   * valid id.
+   */
   private static long @Nullable [] limbs(String text) {
     if (text.length() != Id.TEXT_LENGTH) {
       return null;
@@ -67,7 +70,7 @@ final class IdText {
         carry = sum >>> LIMB;
       }
       if (carry != 0) {
-        return null; // more than 128 bits
+        return null; // The number does not fit into 128 bits.
       }
     }
     return limbs;

@@ -7,9 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks types and packages that are public only because modules of Swarm4J share them. Programs
- * should not use them: they are not documented for users, and may be deprecated. Only packages
- * named {@code internal} may change incompatibly.
+ * Marks a type or package that is public only because several Swarm4J modules share it.
+ * Applications should not use it, because it is not documented for users and may be deprecated.
+ * Incompatible changes are made only in packages named {@code internal}.
  */
 @Documented
 @Retention(RetentionPolicy.CLASS)

@@ -6,9 +6,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An IPv4 or IPv6 address as a 128-bit value; IPv4 is kept in its IPv6-mapped form.
+ * An IPv4 or IPv6 address, represented as a 128-bit value. An IPv4 address is stored in its
+ * IPv4-mapped IPv6 form.
  *
- * <p>Unlike {@link InetAddress} it never asks a name service and takes 32 bytes.
+ * <p>Unlike {@link InetAddress}, this class never performs a DNS lookup, and an instance occupies
+ * only 32 bytes.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
  */
 public record Ip(long hi, long lo) implements Comparable<Ip> {
   private static final long V4_MAPPED = 0xffff_0000_0000L;
@@ -18,29 +23,43 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
   private static final Pattern V4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
   private static final Pattern V6 = Pattern.compile("[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
-  /** An IPv4 address from its 32 bits. */
+  /**
+   * {@return the IPv4 address with the given bits}
+   *
+   * @param bits the 32 bits of the address, with the first octet in the highest byte
+   */
   public static Ip v4(int bits) {
     return new Ip(0, V4_MAPPED | (bits & V4_MASK));
   }
 
-  /** An IPv4 address from its four numbers, each 0 to 255. */
+  /**
+   * {@return the IPv4 address {@code a.b.c.d}}
+   *
+   * @param a the first octet, from 0 to 255
+   * @param b the second octet, from 0 to 255
+   * @param c the third octet, from 0 to 255
+   * @param d the fourth octet, from 0 to 255
+   */
   public static Ip v4(int a, int b, int c, int d) {
     return v4(a << 24 | b << 16 | c << 8 | d);
   }
 
   /**
-   * Reads {@code 10.0.1.2} or {@code fd00::2}; host names are not accepted.
+   * Parses an address such as {@code 10.0.1.2} or {@code fd00::2}. Host names are not accepted.
    *
-   * @throws InvalidSpecException if the text is not an address
+   * @param text an IPv4 or IPv6 address literal
+   * @return the parsed address
+   * @throws InvalidSpecException if the text is not an IP address
    */
   public static Ip parse(String text) {
     if (V4.matcher(text).matches() || V6.matcher(text).matches()) {
       try {
         return of(
             InetAddress.getByName(
-                text)); // a literal: the pattern keeps names away from the resolver
+                // The patterns match only address literals, so this call performs no DNS lookup.
+                text));
       } catch (UnknownHostException malformed) {
-        // falls through to the refusal below
+        // The check below reports the malformed address.
       }
     }
     Check check = Check.of("Ip");
@@ -50,7 +69,12 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
     throw new AssertionError("unreachable: the check above throws");
   }
 
-  /** The same address as the JDK's type. */
+  /**
+   * Converts an {@link InetAddress} to an {@code Ip}.
+   *
+   * @param address the address to convert
+   * @return the equivalent address
+   */
   public static Ip of(InetAddress address) {
     byte[] bytes = address.getAddress();
     return bytes.length == 4
@@ -66,12 +90,16 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
     return word;
   }
 
-  /** Whether this is an IPv4 address. */
+  /** {@return whether this is an IPv4 address} */
   public boolean isV4() {
     return hi == 0 && (lo & ~V4_MASK) == V4_MAPPED;
   }
 
-  /** The address {@code offset} places further on, or back if it is negative. */
+  /**
+   * {@return the address that results from adding an offset to this address}
+   *
+   * @param offset the number to add, which may be negative
+   */
   public Ip plus(long offset) {
     long sum = lo + offset;
     int order = Long.compareUnsigned(sum, lo);
@@ -79,7 +107,7 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
     return new Ip(hi + carry, sum);
   }
 
-  /** The JDK's form of this address. */
+  /** {@return this address as an {@link InetAddress}} */
   public InetAddress toInetAddress() {
     try {
       return InetAddress.getByAddress(bytes());
@@ -104,7 +132,6 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
     return upper != 0 ? upper : Long.compareUnsigned(lo, other.lo);
   }
 
-  /** In the form of RFC 5952: {@code 10.0.1.2}, {@code fd00::2}. */
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof Ip that && hi == that.hi && lo == that.lo;
@@ -115,12 +142,19 @@ public record Ip(long hi, long lo) implements Comparable<Ip> {
     return 31 * Long.hashCode(hi) + Long.hashCode(lo);
   }
 
+  /**
+   * Returns this address as text, such as {@code 10.0.1.2}. An IPv6 address has the canonical form
+   * of RFC 5952, such as {@code fd00::2}.
+   */
   @Override
   public String toString() {
     return isV4() ? toInetAddress().getHostAddress() : groups();
   }
 
-  /** The longest run of zeros, the first of equals, is left out; a single zero is no run. */
+  /**
+   * Formats this address as IPv6. The longest run of two or more zero groups is abbreviated as
+   * {@code ::}. If several runs are equally long, the first is abbreviated.
+   */
   private String groups() {
     int from = GROUPS;
     int length = 1;

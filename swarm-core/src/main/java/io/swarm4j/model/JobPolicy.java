@@ -12,17 +12,37 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When and how often a job runs, and with which parameters.
+ * Specifies when a job runs, and with which parameters. A job is a service whose tasks run to
+ * completion.
  *
- * @param schedule when it runs by itself; null for no schedule
- * @param onRequest whether it runs only on request. Otherwise, a job without a schedule runs once
- *     when it is created, and again whenever its spec changes
- * @param deadline maximum duration of a run; null for no limit
- * @param parameters names of parameters with their defaults; tasks get them as environment
- *     variables
- * @param required names of parameters that every run needs
- * @param keepRuns how many runs to keep with their tasks; 0 for {@link #DEFAULT_KEEP}
- * @param concurrentRuns how many runs may be active at the same time; 0 for one
+ * <pre>{@code
+ * JobPolicy nightly =
+ *     JobPolicy.builder()
+ *         .schedule(JobSchedule.of("30 2 * * *"))
+ *         .deadline(Duration.ofHours(1))
+ *         .parameters(Map.of("FORMAT", "pdf"))
+ *         .build();
+ * ServiceSpec report =
+ *     ServiceSpec.of("report", "report:1")
+ *         .withMode(new ServiceMode.ReplicatedJob(1, 1))
+ *         .withJob(nightly);
+ * swarm.services().apply(report);
+ * }</pre>
+ *
+ * <p>A job that has neither a schedule nor {@code onRequest} runs once when it is created, and
+ * again whenever its spec changes. See {@code docs/jobs.md} in the manual.
+ *
+ * @param schedule the schedule on which the job runs automatically, or null for none
+ * @param onRequest whether the job runs only when a run is requested. The default is false, and a
+ *     job with a schedule cannot set it
+ * @param deadline the maximum duration of a run, or null for no limit
+ * @param parameters the optional parameters of a run, with their default values. Tasks receive all
+ *     parameters as environment variables
+ * @param required the names of the parameters that every run must supply. Required parameters need
+ *     {@code onRequest}
+ * @param keepRuns the number of runs to keep with their tasks, or 0 for the default of 10
+ * @param concurrentRuns the number of runs that may be active at the same time, at most 256, or 0
+ *     for the default of 1. More than one run needs {@code onRequest}
  */
 @RecordBuilder
 public record JobPolicy(
@@ -35,16 +55,32 @@ public record JobPolicy(
     @SinceLevel(3) int concurrentRuns)
     implements JobPolicyBuilder.With {
 
-  /** Runs once, at once. */
+  /**
+   * The default policy, under which a job runs once when it is created, and again whenever its spec
+   * changes.
+   */
   public static final JobPolicy AT_ONCE = JobPolicyBuilder.builder().build();
 
-  /** Default number of runs to keep. */
+  /** The number of runs that a job keeps by default. */
   public static final int DEFAULT_KEEP = 10;
 
-  /** The job is stored anew with all its runs whenever one of them begins or ends. */
+  /**
+   * Limits concurrent runs, because the service is written to the store with all its runs whenever
+   * one run starts or finishes.
+   */
   private static final int MAX_CONCURRENT_RUNS = 256;
 
-  /** With one run at a time, unless its schedule allows more. */
+  /**
+   * Creates a policy that allows one run at a time, unless the schedule allows runs to overlap.
+   *
+   * @param schedule the schedule on which the job runs automatically, or null for none
+   * @param onRequest whether the job runs only when a run is requested
+   * @param deadline the maximum duration of a run, or null for no limit
+   * @param parameters the optional parameters of a run, with their default values
+   * @param required the names of the parameters that every run must supply
+   * @param keepRuns the number of runs to keep with their tasks, or 0 for the default of 10
+   * @throws InvalidSpecException if a value is out of range, or two settings contradict each other
+   */
   public JobPolicy(
       @Nullable JobSchedule schedule,
       boolean onRequest,
@@ -55,9 +91,22 @@ public record JobPolicy(
     this(schedule, onRequest, deadline, parameters, required, keepRuns, 0);
   }
 
+  /**
+   * Creates and validates a job policy. Null collections are treated as empty.
+   *
+   * @param schedule the schedule on which the job runs automatically, or null for none
+   * @param onRequest whether the job runs only when a run is requested
+   * @param deadline the maximum duration of a run, or null for no limit
+   * @param parameters the optional parameters of a run, with their default values
+   * @param required the names of the parameters that every run must supply
+   * @param keepRuns the number of runs to keep with their tasks, or 0 for the default of 10
+   * @param concurrentRuns the number of runs that may be active at the same time, at most 256, or 0
+   *     for the default of 1
+   * @throws InvalidSpecException if a value is out of range, or two settings contradict each other
+   */
   public JobPolicy {
     parameters = Copies.map(parameters);
-    // In order, so that every JVM encodes the same policy alike.
+    // The set is sorted so that every JVM encodes the same policy to the same bytes.
     required = required == null ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(required));
     keepRuns = keepRuns == 0 ? DEFAULT_KEEP : keepRuns;
     Check check = Check.of("JobPolicy");
@@ -99,20 +148,25 @@ public record JobPolicy(
     check.orThrow();
   }
 
-  /** Starts from {@link #AT_ONCE}. */
+  /** {@return a new builder that has the values of {@link #AT_ONCE}} */
   public static JobPolicyBuilder builder() {
     return JobPolicyBuilder.builder();
   }
 
-  /** Whether it starts as soon as it is created or changed. */
+  /**
+   * {@return whether the job runs as soon as it is created or changed} This is the case if it has
+   * no schedule and does not wait for requests.
+   */
   public boolean runsAtOnce() {
     return schedule == null && !onRequest;
   }
 
   /**
-   * What is wrong with the parameters of a run; empty if nothing is.
+   * Validates the parameters of a run against the parameters that this policy declares.
    *
-   * @param given name and value of each
+   * @param given the parameters of the run, by name
+   * @return a fault for each unknown parameter and each missing required parameter, or an empty
+   *     list if the parameters are valid
    */
   public List<Fault> faults(Map<String, String> given) {
     List<Fault> faults = new ArrayList<>();

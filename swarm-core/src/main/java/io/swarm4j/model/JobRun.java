@@ -6,19 +6,21 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a job.
+ * One execution of a job.
  *
- * @param iteration its number, from 1; its tasks carry it
- * @param specVersion version of the spec that it runs
- * @param firstSlot number of its first slot, for jobs that are not bound to nodes
- * @param due when the schedule wanted it; null if it was not started by a schedule
- * @param startedAt when it was started
- * @param endedAt when it ended; null while it is active
- * @param state how far it is
- * @param message the same in words
- * @param parameters what it was given, without defaults
- * @param reachesLaterNodes whether nodes that join after its end run it, too, if it is to run on
- *     all; false if it is active, or version 0.1.0 ended it
+ * @param iteration the number of the run, starting at 1. The run's tasks have the same {@link
+ *     Task#iteration()}
+ * @param specVersion the version of the job's spec that the run uses
+ * @param firstSlot the number of the run's first slot, if the job is replicated rather than global
+ * @param due the time for which the run was scheduled, or null if it was not started by a schedule
+ * @param startedAt the time at which the run started
+ * @param endedAt the time at which the run finished, or null while it is active
+ * @param state the progress or outcome of the run
+ * @param message a human-readable description of the state
+ * @param parameters the parameters that were passed to the run, without the policy's defaults
+ * @param reachesLaterNodes whether nodes that join after this run of a global job has finished also
+ *     execute it. The value is false while the run is active, and for runs that finished under
+ *     version 0.1.0
  */
 @RecordBuilder
 public record JobRun(
@@ -34,7 +36,21 @@ public record JobRun(
     boolean reachesLaterNodes)
     implements JobRunBuilder.With {
 
-  /** A run that is active, or reaches no later nodes. */
+  /**
+   * Creates a job run that is still active, or that nodes which join later do not execute.
+   *
+   * @param iteration the number of the run, starting at 1
+   * @param specVersion the version of the job's spec that the run uses
+   * @param firstSlot the number of the run's first slot, if the job is replicated rather than
+   *     global
+   * @param due the time for which the run was scheduled, or null if it was not started by a
+   *     schedule
+   * @param startedAt the time at which the run started
+   * @param endedAt the time at which the run finished, or null while it is active
+   * @param state the progress or outcome of the run
+   * @param message a human-readable description of the state
+   * @param parameters the parameters that were passed to the run, without the policy's defaults
+   */
   public JobRun(
       int iteration,
       long specVersion,
@@ -58,32 +74,55 @@ public record JobRun(
         false);
   }
 
+  /**
+   * Creates a job run. A null map of parameters is treated as empty.
+   *
+   * @param iteration the number of the run, starting at 1
+   * @param specVersion the version of the job's spec that the run uses
+   * @param firstSlot the number of the run's first slot, if the job is replicated rather than
+   *     global
+   * @param due the time for which the run was scheduled, or null if it was not started by a
+   *     schedule
+   * @param startedAt the time at which the run started
+   * @param endedAt the time at which the run finished, or null while it is active
+   * @param state the progress or outcome of the run
+   * @param message a human-readable description of the state
+   * @param parameters the parameters that were passed to the run, without the policy's defaults
+   * @param reachesLaterNodes whether nodes that join after this run of a global job has finished
+   *     also execute it
+   */
   public JobRun {
     parameters = Copies.map(parameters);
   }
 
-  /** How far a run is. */
+  /** The progress or outcome of a job run. */
   public enum State {
-    /** It is in progress. */
+    /** The run is in progress. */
     RUNNING,
-    /** All that had to complete has completed. */
+    /** All required tasks of the run have completed successfully. */
     COMPLETED,
-    /** Some of it failed for good. */
+    /** A task of the run has failed and will not be retried. */
     FAILED,
-    /** It took longer than its deadline and was ended. */
+    /** The run was stopped because it exceeded its deadline. */
     TIMED_OUT,
-    /** It was ended on request, or to make room for another run. */
+    /** The run was stopped on request, or was replaced by a newer run. */
     CANCELLED,
-    /** It was due, but did not start since another one was active. */
+    /** The run was due, but did not start because another run was active. */
     SKIPPED
   }
 
-  /** Whether it is in progress. */
+  /** {@return whether this run is still in progress} */
   public boolean isActive() {
     return state == State.RUNNING;
   }
 
-  /** The same after its end. */
+  /**
+   * {@return a copy of this run that is marked as finished}
+   *
+   * @param how the outcome of the run
+   * @param at the time at which the run finished
+   * @param why a human-readable description of the outcome
+   */
   public JobRun ended(State how, Instant at, String why) {
     return with(run -> run.state(how).endedAt(at).message(why).reachesLaterNodes(true));
   }

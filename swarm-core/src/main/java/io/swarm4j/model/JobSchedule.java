@@ -5,36 +5,43 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * When a job runs.
+ * A cron schedule on which a job runs. See {@code docs/jobs.md} in the manual.
  *
- * @param cron the five fields of {@code crontab}, or the six of Spring, which begin with the
- *     second; a nickname such as {@code @daily} is replaced by its fields
- * @param zone time zone of the expression, such as {@code Europe/Berlin}
- * @param missedRuns what happens to runs that were due while the swarm had no leader
- * @param concurrency what happens when a run is due before the last one has ended
+ * @param cron a cron expression with the five fields of {@code crontab}, or with Spring's six
+ *     fields, which start with the seconds. A nickname such as {@code @daily} is replaced by the
+ *     equivalent fields
+ * @param zone the id of the time zone in which the expression is evaluated, such as {@code
+ *     Europe/Berlin}; null means UTC
+ * @param missedRuns how to handle runs that were due while the swarm had no leader; null means
+ *     {@link MissedRuns#SKIP}
+ * @param concurrency how to handle a run that is due while another run is active; null means {@link
+ *     Concurrency#FORBID}
  */
 public record JobSchedule(
     String cron, String zone, MissedRuns missedRuns, Concurrency concurrency) {
 
-  /** What happens to missed runs. */
+  /** Specifies how to handle scheduled runs that were due while the swarm had no leader. */
   public enum MissedRuns {
-    /** They are skipped. */
+    /** All missed runs are skipped. */
     SKIP,
-    /** One run replaces all of them. */
+    /** The job runs once to make up for all missed runs. */
     RUN_ONCE,
-    /** All of them run, one after the other; at most the last 100. */
+    /** The missed runs are executed one after another, up to the most recent 100. */
     RUN_ALL
   }
 
-  /** What happens when runs would overlap. */
+  /** Specifies how to handle a scheduled run that is due while another run is active. */
   public enum Concurrency {
-    /** The new run is skipped. */
+    /** The new run is skipped, and the active run continues. */
     FORBID,
-    /** The old run is stopped. */
+    /** The active run is stopped, and the new run starts. */
     REPLACE,
-    /** Both run at the same time. */
+    /** The new run starts alongside the active run. */
     ALLOW,
-    /** The new run waits for its turn; it is skipped only if 100 others wait. */
+    /**
+     * The new run waits until the earlier runs have finished. It is skipped if 100 runs are already
+     * waiting.
+     */
     @SinceLevel(3)
     QUEUE
   }
@@ -49,6 +56,20 @@ public record JobSchedule(
           "@midnight", "0 0 * * *",
           "@hourly", "0 * * * *");
 
+  /**
+   * Creates a schedule and checks the number of its fields and its time zone.
+   *
+   * @param cron a cron expression with the five fields of {@code crontab}, or with Spring's six
+   *     fields, which start with the seconds
+   * @param zone the id of the time zone in which the expression is evaluated, such as {@code
+   *     Europe/Berlin}; null means UTC
+   * @param missedRuns how to handle runs that were due while the swarm had no leader; null means
+   *     {@link MissedRuns#SKIP}
+   * @param concurrency how to handle a run that is due while another run is active; null means
+   *     {@link Concurrency#FORBID}
+   * @throws InvalidSpecException if the expression has neither five nor six fields, or the time
+   *     zone is unknown
+   */
   public JobSchedule {
     if (cron != null) {
       cron = NICKNAMES.getOrDefault(cron.trim().toLowerCase(Locale.ROOT), cron);
@@ -71,7 +92,12 @@ public record JobSchedule(
         .orThrow();
   }
 
-  /** In UTC, without missed runs, one run at a time. */
+  /**
+   * {@return a schedule in UTC that skips missed runs and allows one run at a time}
+   *
+   * @param cron a cron expression such as {@code 30 2 * * *}, or a nickname such as {@code @daily}
+   * @throws InvalidSpecException if the expression has neither five nor six fields
+   */
   public static JobSchedule of(String cron) {
     return new JobSchedule(cron, "UTC", MissedRuns.SKIP, Concurrency.FORBID);
   }

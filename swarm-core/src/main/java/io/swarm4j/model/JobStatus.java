@@ -6,14 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Progress of a job.
+ * The progress of a job across its runs.
  *
- * @param iteration number of the last run that was started; 0 if there was none
- * @param lastExecution when that was; the time at which the job was created if there was none
- * @param specVersion version of the spec that was last taken notice of
- * @param scheduledUpTo up to when due times of the schedule are dealt with; null without schedule
- * @param waiting due times that are to be made up for once the active run has ended
- * @param runs the last runs, newest first
+ * @param iteration the number of the most recently started run, or 0 if no run has started
+ * @param lastExecution the start time of the most recent run, or the job's creation time if no run
+ *     has started
+ * @param specVersion the latest version of the job's spec that the orchestrator has processed
+ * @param scheduledUpTo the time up to which the schedule has been processed, or null if the job has
+ *     no schedule
+ * @param waiting the due times of the runs that will start after the active run has finished
+ * @param runs the most recent runs, newest first
  */
 public record JobStatus(
     int iteration,
@@ -23,17 +25,34 @@ public record JobStatus(
     List<Instant> waiting,
     List<JobRun> runs) {
 
+  /**
+   * Creates the status of a job. Null lists are treated as empty.
+   *
+   * @param iteration the number of the most recently started run, or 0 if no run has started
+   * @param lastExecution the start time of the most recent run, or the job's creation time if no
+   *     run has started
+   * @param specVersion the latest version of the job's spec that the orchestrator has processed
+   * @param scheduledUpTo the time up to which the schedule has been processed, or null if the job
+   *     has no schedule
+   * @param waiting the due times of the runs that will start after the active run has finished
+   * @param runs the most recent runs, newest first
+   */
   public JobStatus {
     waiting = Copies.list(waiting);
     runs = Copies.list(runs);
   }
 
-  /** The active runs, newest first. */
+  /** {@return the runs that are in progress, newest first} */
   public List<JobRun> active() {
     return runs.stream().filter(JobRun::isActive).toList();
   }
 
-  /** A run by its number; null if it is no longer kept. */
+  /**
+   * {@return the run with the given number, or null if no such run is retained} Skipped runs are
+   * never returned.
+   *
+   * @param number the {@linkplain JobRun#iteration() number} of the run
+   */
   public @Nullable JobRun run(int number) {
     for (JobRun run : runs) {
       if (run.iteration() == number && run.state() != JobRun.State.SKIPPED) {
@@ -43,12 +62,20 @@ public record JobStatus(
     return null;
   }
 
-  /** The last run that was started; null if there was none, or if it is no longer kept. */
+  /**
+   * {@return the most recently started run, or null if no run has started or that run is no longer
+   * retained}
+   */
   public @Nullable JobRun latest() {
     return run(iteration);
   }
 
-  /** With another run in front. */
+  /**
+   * {@return a copy of this status with the given run added as the newest} Unless the run was
+   * skipped, it also determines {@link #iteration()} and {@link #lastExecution()}.
+   *
+   * @param run the run to add
+   */
   public JobStatus adding(JobRun run) {
     List<JobRun> all = new ArrayList<>();
     all.add(run);
@@ -63,17 +90,31 @@ public record JobStatus(
         all);
   }
 
-  /** With other runs. */
+  /**
+   * {@return a copy of this status with the given runs}
+   *
+   * @param newRuns the runs that replace the current ones, newest first
+   */
   public JobStatus withRuns(List<JobRun> newRuns) {
     return new JobStatus(iteration, lastExecution, specVersion, scheduledUpTo, waiting, newRuns);
   }
 
-  /** With another account of the schedule. */
+  /**
+   * {@return a copy of this status with updated progress of the schedule}
+   *
+   * @param upTo the time up to which the schedule has been processed, or null if there is no
+   *     schedule
+   * @param newWaiting the due times of the runs that have yet to start
+   */
   public JobStatus withSchedule(@Nullable Instant upTo, List<Instant> newWaiting) {
     return new JobStatus(iteration, lastExecution, specVersion, upTo, newWaiting, runs);
   }
 
-  /** With another spec taken notice of. */
+  /**
+   * {@return a copy of this status that records the given spec version as processed}
+   *
+   * @param version the version of the job's spec
+   */
   public JobStatus withSpecVersion(long version) {
     return new JobStatus(iteration, lastExecution, version, scheduledUpTo, waiting, runs);
   }

@@ -11,8 +11,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the settings that labels with a common prefix carry, and collects all faults: labels can be
- * set through the API, compose files and the docker CLI.
+ * Reads settings from the labels that share a prefix, such as {@code swarm4j.moves.}. Settings are
+ * expressed as labels because the Java API, compose files and the docker CLI can all set labels.
+ *
+ * <p>The read methods record invalid values and return the default instead. Call {@link #end} last
+ * to report all faults together. This class is not thread-safe.
  */
 @Internal
 public final class LabelReader {
@@ -24,9 +27,12 @@ public final class LabelReader {
   private final Set<String> known = new TreeSet<>();
 
   /**
-   * A reader of the labels that begin with {@code prefix}.
+   * Creates a reader for the labels that start with the given prefix.
    *
-   * @param type what has the labels, such as {@code ServiceSpec}
+   * @param type the name of the type that has the labels, such as {@code ServiceSpec}, for use in
+   *     fault paths
+   * @param prefix the common prefix of the label keys, including its final dot
+   * @param labels all labels of the object
    */
   public LabelReader(String type, String prefix, Map<String, String> labels) {
     this.check = Check.of(type);
@@ -34,7 +40,12 @@ public final class LabelReader {
     this.labels = labels;
   }
 
-  /** Whether there is any label with a prefix. */
+  /**
+   * {@return whether the key of any label starts with the given prefix}
+   *
+   * @param prefix the prefix to search for
+   * @param labels the labels to search
+   */
   public static boolean isAny(String prefix, Map<String, String> labels) {
     for (String label : labels.keySet()) {
       if (label.startsWith(prefix)) {
@@ -45,10 +56,14 @@ public final class LabelReader {
   }
 
   /**
-   * The value of a label.
+   * Reads a label with a custom parser, and records a fault if its value is invalid.
    *
-   * @param accepted what the label may say, for its error
-   * @param parse throws an {@link IllegalArgumentException} for anything else
+   * @param <T> the type of the setting
+   * @param name the key of the label without the prefix
+   * @param otherwise the default value
+   * @param accepted a description of the valid values, for the error message
+   * @param parse the parser, which throws {@link IllegalArgumentException} for an invalid value
+   * @return the parsed value, or the default if the label is absent or invalid
    */
   public <T> T read(String name, T otherwise, String accepted, Function<String, T> parse) {
     known.add(prefix + name);
@@ -64,7 +79,16 @@ public final class LabelReader {
     }
   }
 
-  /** One of the constants of an enum, written in lower case and with hyphens. */
+  /**
+   * Reads a label whose value is an enum constant, written in lower case with hyphens, such as
+   * {@code at-once}.
+   *
+   * @param <E> the type of the enum
+   * @param name the key of the label without the prefix
+   * @param type the class of the enum
+   * @param otherwise the default value
+   * @return the constant, or the default if the label is absent or invalid
+   */
   public <E extends Enum<E>> E choice(String name, Class<E> type, E otherwise) {
     StringBuilder accepted = new StringBuilder();
     for (E constant : type.getEnumConstants()) {
@@ -77,12 +101,21 @@ public final class LabelReader {
         text -> Enum.valueOf(type, text.toUpperCase(Locale.ROOT).replace('-', '_')));
   }
 
-  /** The constant of an enum as a label has it. */
+  /**
+   * {@return the label value for an enum constant, such as {@code at-once} for {@code AT_ONCE}}
+   *
+   * @param constant the constant to format
+   */
   public static String text(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** {@code true} or {@code false}, which is the default. */
+  /**
+   * Reads a label whose value is {@code true} or {@code false}.
+   *
+   * @param name the key of the label without the prefix
+   * @return the value, or false if the label is absent or invalid
+   */
   public boolean flag(String name) {
     return read(
         name,
@@ -96,7 +129,12 @@ public final class LabelReader {
         });
   }
 
-  /** A number from 0, which is the default. */
+  /**
+   * Reads a label whose value is a non-negative integer.
+   *
+   * @param name the key of the label without the prefix
+   * @return the value, or 0 if the label is absent or invalid
+   */
   public int number(String name) {
     return read(
         name,
@@ -111,7 +149,14 @@ public final class LabelReader {
         });
   }
 
-  /** A time such as {@code 500ms}, {@code 30s}, {@code 15m} or {@code 2h}. */
+  /**
+   * Reads a label whose value is a duration such as {@code 500ms}, {@code 30s}, {@code 15m} or
+   * {@code 2h}.
+   *
+   * @param name the key of the label without the prefix
+   * @param otherwise the default value
+   * @return the duration, or the default if the label is absent or invalid
+   */
   public Duration time(String name, Duration otherwise) {
     return read(
         name,
@@ -133,10 +178,10 @@ public final class LabelReader {
   }
 
   /**
-   * Ends the reading.
+   * Finishes reading and reports all faults. A label that has the prefix but was never read counts
+   * as unknown.
    *
-   * @throws InvalidSpecException with every label that has the prefix and was not asked for, or has
-   *     a value that it cannot have
+   * @throws InvalidSpecException if a label with the prefix is unknown or has an invalid value
    */
   public void end() {
     for (String label : labels.keySet()) {

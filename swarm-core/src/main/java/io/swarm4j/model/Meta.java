@@ -4,15 +4,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Version, times, scope and owner of a stored object; set by the store.
+ * The immutable metadata of a stored object, which the store maintains.
  *
- * @param version revision of the store at which the object was last written; one counter for all
- *     objects
- * @param createdAt when the object was first written
- * @param updatedAt when it was last written
- * @param scope name of the {@link Scope} that it belongs to; empty for the default scope. It never
- *     changes, and a task has that of its service
- * @param owner the record with which it is removed; null if there is none
+ * @param version the store revision at which the object was last written. All objects share one
+ *     revision counter
+ * @param createdAt the time at which the object was first written
+ * @param updatedAt the time at which the object was last written
+ * @param scope the name of the object's {@link Scope}, or an empty string for the default scope.
+ *     The scope never changes, and a task has the scope of its service
+ * @param owner the id of the record that owns the object, or null if there is none. The object is
+ *     removed together with its owner
  */
 public record Meta(
     long version,
@@ -21,29 +22,59 @@ public record Meta(
     @SinceLevel(3) String scope,
     @SinceLevel(3) @Nullable RecordId owner) {
 
-  /** Of an object that was not stored yet. */
+  /** The metadata of an object that has not been stored yet. */
   public static final Meta NEW = new Meta(0, Instant.EPOCH, Instant.EPOCH);
 
+  /**
+   * Creates the metadata of an object. A null scope is treated as the default scope.
+   *
+   * @param version the store revision at which the object was last written
+   * @param createdAt the time at which the object was first written
+   * @param updatedAt the time at which the object was last written
+   * @param scope the name of the object's {@link Scope}, or an empty string for the default scope
+   * @param owner the id of the record that owns the object, or null if there is none
+   */
   public Meta {
     scope = scope == null || scope.isEmpty() ? Scope.DEFAULT : scope;
   }
 
-  /** Of an object of the default scope. */
+  /**
+   * Creates the metadata of an object that belongs to the default scope and has no owner.
+   *
+   * @param version the store revision at which the object was last written
+   * @param createdAt the time at which the object was first written
+   * @param updatedAt the time at which the object was last written
+   */
   public Meta(long version, Instant createdAt, Instant updatedAt) {
     this(version, createdAt, updatedAt, Scope.DEFAULT);
   }
 
-  /** Of an object without an owner. */
+  /**
+   * Creates the metadata of an object that has no owner.
+   *
+   * @param version the store revision at which the object was last written
+   * @param createdAt the time at which the object was first written
+   * @param updatedAt the time at which the object was last written
+   * @param scope the name of the object's {@link Scope}, or an empty string for the default scope
+   */
   public Meta(long version, Instant createdAt, Instant updatedAt, String scope) {
     this(version, createdAt, updatedAt, scope, null);
   }
 
-  /** The same with an owner; with null, the same. */
+  /**
+   * {@return a copy of this metadata with the given owner}
+   *
+   * @param record the id of the owning record, or null to keep the current owner
+   */
   public Meta ownedBy(@Nullable RecordId record) {
     return record == null ? this : new Meta(version, createdAt, updatedAt, scope, record);
   }
 
-  /** The same in a scope. */
+  /**
+   * {@return a copy of this metadata that belongs to the given scope}
+   *
+   * @param newScope the name of the scope, or an empty string for the default scope
+   */
   public Meta in(String newScope) {
     return scope.equals(newScope) ? this : new Meta(version, createdAt, updatedAt, newScope, owner);
   }

@@ -6,22 +6,36 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something mounted into a task.
+ * A volume, host path or temporary file system that is mounted into a task.
  *
- * @param type what it is
- * @param source host path of a bind, name of a volume; null for tmpfs and anonymous volumes
- * @param target absolute path inside the task
- * @param readOnly whether the task may not write to it
- * @param propagation bind propagation such as {@code rprivate}; null for the default
- * @param driver volume driver; null stands for {@code local}
- * @param driverOptions options of the volume driver
- * @param labels labels of a volume that is created for it
- * @param noCopy whether a new volume stays empty instead of being filled from the image
- * @param tmpfsBytes size of a tmpfs, 0 for no limit
- * @param tmpfsMode mode bits of a tmpfs, 0 for the default
- * @param subpath folder of the volume to mount; null for the whole volume
- * @param options other options: for a tmpfs those of {@code mount}, such as {@code noexec} or
- *     {@code uid=1000}; for a bind those of the Docker Engine API, such as {@code CreateMountpoint}
+ * <pre>{@code
+ * ServiceSpec db =
+ *     ServiceSpec.of("db", "postgres:17")
+ *         .withMount(Mount.volume("data", "/var/lib/postgresql/data"))
+ *         .withMount(Mount.bind("/etc/shop/certs", "/certs").withReadOnly(true));
+ * swarm.services().apply(db);
+ * }</pre>
+ *
+ * <p>A named local volume keeps its data on one node, and the swarm prefers that node for later
+ * tasks of the same slot. See {@code docs/volumes.md} in the manual.
+ *
+ * @param type the kind of mount; null means {@link MountType#VOLUME}
+ * @param source the host path of a bind mount or the name of a volume, or null for a tmpfs or an
+ *     anonymous volume
+ * @param target the absolute path inside the task
+ * @param readOnly whether the task is prevented from writing to the mount
+ * @param propagation the propagation mode of a bind mount, such as {@code rprivate}, or null for
+ *     the default
+ * @param driver the name of the volume driver; null means {@code local}
+ * @param driverOptions the options of the volume driver
+ * @param labels the labels that the volume receives if it is created for this mount
+ * @param noCopy whether a new volume stays empty instead of being populated from the image
+ * @param tmpfsBytes the size of a tmpfs in bytes, or 0 for no limit
+ * @param tmpfsMode the permission bits of a tmpfs, or 0 for the default
+ * @param subpath the directory within the volume to mount, or null for the whole volume
+ * @param options additional mount options. A tmpfs takes options of the {@code mount} command, such
+ *     as {@code noexec} or {@code uid=1000}. A bind mount takes options of the Docker Engine API,
+ *     such as {@code CreateMountpoint}
  */
 @RecordBuilder
 public record Mount(
@@ -40,21 +54,50 @@ public record Mount(
     @SinceLevel(2) List<String> options)
     implements MountBuilder.With {
 
-  /** Kinds of mounts. */
+  /** The kinds of storage that can be mounted into a task. */
   public enum MountType {
+    /** A file or directory of the node's host. */
     BIND,
+    /** A named or anonymous volume that a volume driver manages. */
     VOLUME,
+    /** A temporary file system in memory, which is discarded with the task. */
     TMPFS,
+    /** A Windows named pipe. This type exists in Docker's API, but is not supported. */
     NPIPE,
+    /**
+     * A cluster volume of the Container Storage Interface. This type exists in Docker's API, but is
+     * not supported.
+     */
     CLUSTER
   }
 
-  /** Whether it keeps data on one node, where the next task of the slot finds it again. */
+  /**
+   * {@return whether this mount is a named volume of the {@code local} driver} Such a volume keeps
+   * its data on one node, where the next task of the slot can reuse it.
+   */
   public boolean isLocalData() {
     return type == MountType.VOLUME && source != null && (driver == null || driver.equals("local"));
   }
 
-  /** The whole of its source, without further options. */
+  /**
+   * Creates a mount of the whole source, without a subpath or additional options.
+   *
+   * @param type the kind of mount; null means {@link MountType#VOLUME}
+   * @param source the host path of a bind mount or the name of a volume, or null for a tmpfs or an
+   *     anonymous volume
+   * @param target the absolute path inside the task
+   * @param readOnly whether the task is prevented from writing to the mount
+   * @param propagation the propagation mode of a bind mount, such as {@code rprivate}, or null for
+   *     the default
+   * @param driver the name of the volume driver; null means {@code local}
+   * @param driverOptions the options of the volume driver
+   * @param labels the labels that the volume receives if it is created for this mount
+   * @param noCopy whether a new volume stays empty instead of being populated from the image
+   * @param tmpfsBytes the size of a tmpfs in bytes, or 0 for no limit
+   * @param tmpfsMode the permission bits of a tmpfs, or 0 for the default
+   * @throws InvalidSpecException if the target is missing, a bind mount has no source, a tmpfs has
+   *     a source, or the tmpfs size is negative
+   */
   public Mount(
       MountType type,
       @Nullable String source,
@@ -83,6 +126,27 @@ public record Mount(
         List.of());
   }
 
+  /**
+   * Creates and validates a mount. Null lists and maps are treated as empty.
+   *
+   * @param type the kind of mount; null means {@link MountType#VOLUME}
+   * @param source the host path of a bind mount or the name of a volume, or null for a tmpfs or an
+   *     anonymous volume
+   * @param target the absolute path inside the task
+   * @param readOnly whether the task is prevented from writing to the mount
+   * @param propagation the propagation mode of a bind mount, such as {@code rprivate}, or null for
+   *     the default
+   * @param driver the name of the volume driver; null means {@code local}
+   * @param driverOptions the options of the volume driver
+   * @param labels the labels that the volume receives if it is created for this mount
+   * @param noCopy whether a new volume stays empty instead of being populated from the image
+   * @param tmpfsBytes the size of a tmpfs in bytes, or 0 for no limit
+   * @param tmpfsMode the permission bits of a tmpfs, or 0 for the default
+   * @param subpath the directory within the volume to mount, or null for the whole volume
+   * @param options additional mount options
+   * @throws InvalidSpecException if the target is missing, a bind mount has no source, a tmpfs has
+   *     a source, or the tmpfs size is negative
+   */
   public Mount {
     type = Copies.or(type, MountType.VOLUME);
     driverOptions = Copies.map(driverOptions);
@@ -111,12 +175,24 @@ public record Mount(
         .orThrow();
   }
 
-  /** A host path. */
+  /**
+   * {@return a writable bind mount of a path on the node's host}
+   *
+   * @param source the path on the host
+   * @param target the absolute path inside the task
+   * @throws InvalidSpecException if the source or the target is null or blank
+   */
   public static Mount bind(String source, String target) {
     return MountBuilder.builder().type(MountType.BIND).source(source).target(target).build();
   }
 
-  /** A named volume. */
+  /**
+   * {@return a writable mount of a named volume of the {@code local} driver}
+   *
+   * @param name the name of the volume
+   * @param target the absolute path inside the task
+   * @throws InvalidSpecException if the target is null or blank
+   */
   public static Mount volume(String name, String target) {
     return MountBuilder.builder().type(MountType.VOLUME).source(name).target(target).build();
   }

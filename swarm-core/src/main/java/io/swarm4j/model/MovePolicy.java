@@ -4,19 +4,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How tasks leave a node that they have to leave for a planned reason: it is drained, it no longer
- * satisfies the constraints, or the swarm is rebalanced. Labels of the service carry it, so that it
- * can be set through the API, compose files and the docker CLI.
+ * Specifies how the tasks of a service move to other nodes for a planned reason. Tasks move when
+ * their node is drained, when it no longer satisfies the placement constraints, or when the swarm
+ * is rebalanced.
  *
- * @param maxMissing {@code swarm4j.moves.max-missing}: how many of the tasks that the service wants
- *     may be missing at the same time
- * @param parallelism {@code swarm4j.moves.parallelism}: how many tasks move at the same time; 0 for
- *     as many as may be missing, but at least one
- * @param onDrain {@code swarm4j.moves.on-drain}: {@code gradual}, or {@code at-once} as in Docker
- * @param onPlacementChange {@code swarm4j.moves.on-placement-change}: {@code gradual}, {@code
- *     at-once} as in Docker, or {@code new-tasks} to leave running tasks where they are
- * @param localData {@code swarm4j.moves.local-data}: whether a slot that has a named volume on a
- *     node {@code prefers} that node for its next task, or {@code requires} it and waits
+ * <p>The policy is stored in labels of the service, so that the Java API, compose files and the
+ * docker CLI can all set it. Use {@link #addedTo} to convert a policy to labels. See {@code
+ * docs/updates.md} in the manual.
+ *
+ * @param maxMissing how many of the service's desired tasks may be unavailable at the same time.
+ *     The label is {@code swarm4j.moves.max-missing}, and the default is 25%
+ * @param parallelism how many tasks move at the same time, or 0 to use {@code maxMissing} with a
+ *     minimum of one. The label is {@code swarm4j.moves.parallelism}, and the default is 0
+ * @param onDrain how tasks leave a node that is drained. The label is {@code
+ *     swarm4j.moves.on-drain}, with the value {@code gradual} (the default) or {@code at-once}
+ * @param onPlacementChange how tasks leave a node that no longer satisfies their placement. The
+ *     label is {@code swarm4j.moves.on-placement-change}, with the value {@code gradual} (the
+ *     default), {@code at-once} or {@code new-tasks}
+ * @param localData whether a new task prefers or requires the node that has its slot's named
+ *     volume. The label is {@code swarm4j.moves.local-data}, with the value {@code prefers} (the
+ *     default) or {@code requires}
  */
 public record MovePolicy(
     Allowance maxMissing,
@@ -31,49 +38,82 @@ public record MovePolicy(
   private static final String ON_PLACEMENT_CHANGE = "on-placement-change";
   private static final String LOCAL_DATA = "local-data";
 
-  /** A quarter of the tasks may be missing, but at least one, and all moves are gradual. */
+  /**
+   * The default policy. All moves are gradual, and a quarter of the tasks, but at least one, may be
+   * unavailable at a time.
+   */
   public static final MovePolicy DEFAULT =
       new MovePolicy(
           Allowance.percent(25), 0, OnDrain.GRADUAL, OnPlacementChange.GRADUAL, LocalData.PREFERS);
 
-  /** With the default for local data. */
+  /**
+   * Creates a policy under which tasks prefer, but do not require, the node that has their volume.
+   *
+   * @param maxMissing how many of the service's desired tasks may be unavailable at the same time
+   * @param parallelism how many tasks move at the same time, or 0 to use {@code maxMissing} with a
+   *     minimum of one
+   * @param onDrain how tasks leave a node that is drained
+   * @param onPlacementChange how tasks leave a node that no longer satisfies their placement
+   * @throws InvalidSpecException if the parallelism is negative
+   */
   public MovePolicy(
       Allowance maxMissing, int parallelism, OnDrain onDrain, OnPlacementChange onPlacementChange) {
     this(maxMissing, parallelism, onDrain, onPlacementChange, LocalData.PREFERS);
   }
 
-  /** What happens to the tasks of a node that is drained. */
+  /** Specifies how tasks leave a node that is drained. */
   public enum OnDrain {
-    /** A successor is prepared before a task ends, within the limits of the policy. */
+    /**
+     * Each task is stopped only after its replacement has been prepared on another node, within the
+     * limits of the move policy.
+     */
     GRADUAL,
-    /** All tasks end at once and are then replaced. */
+    /** All affected tasks are stopped immediately and then replaced, as in Docker. */
     AT_ONCE
   }
 
-  /** What happens to tasks whose node no longer satisfies the service's placement. */
+  /** Specifies how tasks leave a node that no longer satisfies the service's placement. */
   public enum OnPlacementChange {
-    /** A successor is prepared before a task ends, within the limits of the policy. */
+    /**
+     * Each task is stopped only after its replacement has been prepared on another node, within the
+     * limits of the move policy.
+     */
     GRADUAL,
-    /** All tasks end at once and are then replaced. */
+    /** All affected tasks are stopped immediately and then replaced, as in Docker. */
     AT_ONCE,
-    /** They stay; the placement counts for new tasks only. */
+    /** Running tasks stay on their nodes, and the placement applies only to new tasks. */
     NEW_TASKS
   }
 
-  /** What the node with the data of a slot means to its next task. */
+  /** Specifies how strictly a new task is tied to the node that holds its slot's local volume. */
   public enum LocalData {
-    /** It runs there if it can, elsewhere otherwise. */
+    /**
+     * The task runs on the volume's node if possible. Otherwise it starts on another node, without
+     * the data.
+     */
     PREFERS,
-    /** It runs there or waits. Removing the node from the swarm frees it. */
+    /**
+     * The task waits until the volume's node can run it. If that node is removed from the swarm,
+     * the task may start on any node.
+     */
     REQUIRES
   }
 
   /**
-   * A number of tasks, or a share of those that a service wants, rounded down but at least one.
+   * A number of tasks, given either as an absolute count or as a percentage of a service's desired
+   * tasks. A positive percentage is rounded down, but allows at least one task.
    *
-   * @param count the number, or the percentage
+   * @param count the number of tasks, or the percentage from 0 to 100
+   * @param isPercent whether {@code count} is a percentage
    */
   public record Allowance(int count, boolean isPercent) {
+    /**
+     * Creates and validates an allowance.
+     *
+     * @param count the number of tasks, or the percentage from 0 to 100
+     * @param isPercent whether {@code count} is a percentage
+     * @throws InvalidSpecException if the count is negative, or the percentage exceeds 100
+     */
     public Allowance {
       Check.of("MovePolicy")
           .that(
@@ -84,12 +124,22 @@ public record MovePolicy(
           .orThrow();
     }
 
-    /** A number of tasks. */
+    /**
+     * {@return an allowance of a fixed number of tasks}
+     *
+     * @param count the number of tasks
+     * @throws InvalidSpecException if the count is negative
+     */
     public static Allowance tasks(int count) {
       return new Allowance(count, false);
     }
 
-    /** A share of the tasks that the service wants. */
+    /**
+     * {@return an allowance of a percentage of the service's desired tasks}
+     *
+     * @param percent the percentage, from 0 to 100
+     * @throws InvalidSpecException if the percentage is out of range
+     */
     public static Allowance percent(int percent) {
       return new Allowance(percent, true);
     }
@@ -103,7 +153,11 @@ public record MovePolicy(
       return new Allowance(count, percent);
     }
 
-    /** How many tasks that is for a service that wants {@code wanted}. */
+    /**
+     * {@return the number of tasks that this allowance permits for a service of the given size}
+     *
+     * @param wanted the desired number of tasks of the service
+     */
     public int of(int wanted) {
       return !isPercent || count == 0 ? count : Math.max(1, (int) ((long) wanted * count / 100));
     }
@@ -118,6 +172,18 @@ public record MovePolicy(
     }
   }
 
+  /**
+   * Creates and validates a move policy.
+   *
+   * @param maxMissing how many of the service's desired tasks may be unavailable at the same time
+   * @param parallelism how many tasks move at the same time, or 0 to use {@code maxMissing} with a
+   *     minimum of one
+   * @param onDrain how tasks leave a node that is drained
+   * @param onPlacementChange how tasks leave a node that no longer satisfies their placement
+   * @param localData whether a new task prefers or requires the node that has its slot's named
+   *     volume
+   * @throws InvalidSpecException if the parallelism is negative
+   */
   public MovePolicy {
     Check.of("MovePolicy")
         .that(parallelism >= 0, "parallelism", parallelism, "0 (as many as may be missing) or more")
@@ -125,10 +191,12 @@ public record MovePolicy(
   }
 
   /**
-   * The policy that labels carry.
+   * Reads the move policy from the labels of a service.
    *
-   * @throws InvalidSpecException with every label that begins with {@code swarm4j.moves.} and is
-   *     not known, or has a value that it cannot have
+   * @param labels the labels of the service
+   * @return the policy, with defaults for the labels that are absent
+   * @throws InvalidSpecException if a label with the prefix {@code swarm4j.moves.} is unknown or
+   *     has an invalid value
    */
   public static MovePolicy of(Map<String, String> labels) {
     if (!LabelReader.isAny(PREFIX, labels)) {
@@ -150,7 +218,13 @@ public record MovePolicy(
     return read;
   }
 
-  /** As {@link #of}, but what cannot be read counts as {@link #DEFAULT}. */
+  /**
+   * Reads the move policy from the labels of a service, and tolerates invalid labels, which an
+   * earlier version may have stored.
+   *
+   * @param labels the labels of the service
+   * @return the policy, or {@link #DEFAULT} if any label of the policy is unknown or invalid
+   */
   public static MovePolicy orDefault(Map<String, String> labels) {
     try {
       return of(labels);
@@ -159,7 +233,11 @@ public record MovePolicy(
     }
   }
 
-  /** Labels that carry this policy, added to others. */
+  /**
+   * {@return a copy of a service's labels to which the labels of this policy are added}
+   *
+   * @param labels the current labels of the service
+   */
   public Map<String, String> addedTo(Map<String, String> labels) {
     Map<String, String> all = new LinkedHashMap<>(labels);
     all.put(PREFIX + MAX_MISSING, maxMissing.toString());
@@ -170,7 +248,11 @@ public record MovePolicy(
     return all;
   }
 
-  /** How many tasks may move at the same time for a service that wants {@code wanted}. */
+  /**
+   * {@return the maximum number of a service's tasks that may move at the same time}
+   *
+   * @param wanted the desired number of tasks of the service
+   */
   public int mostMoves(int wanted) {
     return parallelism > 0 ? parallelism : Math.max(1, maxMissing.of(wanted));
   }

@@ -3,7 +3,7 @@ package io.swarm4j.model;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The rules for names, the same as in Docker. */
+/** Validates the names of services, networks, secrets and configs by Docker's rules. */
 public final class Names {
   private static final Pattern DNS = Pattern.compile("[a-zA-Z0-9](?:[-_]*[A-Za-z0-9]+)*");
   private static final Pattern OBJECT =
@@ -13,7 +13,15 @@ public final class Names {
 
   private Names() {}
 
-  /** Services and networks: a DNS label of at most 63 characters. */
+  /**
+   * Records a fault unless the name is valid for a service or network, as defined by {@link
+   * #isDnsLabel}.
+   *
+   * @param check the check that collects the faults
+   * @param name the name to validate; null is invalid
+   * @param component the path of the field that holds the name
+   * @return the given check
+   */
   public static Check dnsLabel(Check check, @Nullable String name, String component) {
     return check.that(
         name != null && isDnsLabel(name),
@@ -22,12 +30,25 @@ public final class Names {
         "a DNS name component: 1 to 63 letters, digits, '-' or '_', starting and ending with a letter or digit");
   }
 
-  /** Whether a service or network may have this name. */
+  /**
+   * {@return whether the name is valid for a service or network} A valid name has 1 to 63 letters,
+   * digits, hyphens or underscores, and starts and ends with a letter or digit.
+   *
+   * @param name the name to test
+   */
   public static boolean isDnsLabel(String name) {
     return name.length() <= DNS_LABEL_LENGTH && DNS.matcher(name).matches();
   }
 
-  /** Secrets and configs: at most 64 of {@code [a-zA-Z0-9-_.]}, alphanumeric at both ends. */
+  /**
+   * Records a fault unless the name is valid for a secret or config. A valid name has 1 to 64
+   * letters, digits, hyphens, underscores or dots, and starts and ends with a letter or digit.
+   *
+   * @param check the check that collects the faults
+   * @param name the name to validate; null is invalid
+   * @param component the path of the field that holds the name
+   * @return the given check
+   */
   public static Check objectName(Check check, @Nullable String name, String component) {
     return check.that(
         name != null && name.length() <= OBJECT_LENGTH && OBJECT.matcher(name).matches(),

@@ -5,17 +5,28 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The attachment of a service to a network.
+ * Attaches the tasks of a service to a network.
  *
- * @param network id or name of the network
- * @param aliases other names of the service on this network
- * @param address a fixed address, for services with one task; null for the next free one
- * @param driverOptions options for the network's driver. They are stored for clients that compare
- *     specs, and have no effect on overlays
+ * @param network the id or name of the network
+ * @param aliases additional DNS names of the service on this network
+ * @param address a fixed address for a service that has a single task, or null to allocate a free
+ *     address
+ * @param driverOptions options for the network driver. They have no effect on overlay networks, and
+ *     are stored for clients that compare specs
  */
 public record NetworkAttachmentSpec(
     String network, List<String> aliases, @Nullable Ip address, Map<String, String> driverOptions) {
 
+  /**
+   * Creates and validates a network attachment. Null collections are treated as empty.
+   *
+   * @param network the id or name of the network
+   * @param aliases additional DNS names of the service on this network
+   * @param address a fixed address for a service that has a single task, or null to allocate a free
+   *     address
+   * @param driverOptions options for the network driver
+   * @throws InvalidSpecException if the network is null or blank
+   */
   public NetworkAttachmentSpec {
     aliases = Copies.list(aliases);
     driverOptions = Copies.map(driverOptions);
@@ -29,12 +40,25 @@ public record NetworkAttachmentSpec(
         .orThrow();
   }
 
-  /** Without driver options. */
+  /**
+   * Creates a network attachment without driver options.
+   *
+   * @param network the id or name of the network
+   * @param aliases additional DNS names of the service on this network
+   * @param address a fixed address for a service that has a single task, or null to allocate a free
+   *     address
+   * @throws InvalidSpecException if the network is null or blank
+   */
   public NetworkAttachmentSpec(String network, List<String> aliases, @Nullable Ip address) {
     this(network, aliases, address, Map.of());
   }
 
-  /** The network without aliases, with the next free address. */
+  /**
+   * {@return an attachment to the given network that has no aliases and no fixed address}
+   *
+   * @param network the id or name of the network
+   * @throws InvalidSpecException if the network is null or blank
+   */
   public static NetworkAttachmentSpec of(String network) {
     return new NetworkAttachmentSpec(network, List.of(), null);
   }

@@ -9,18 +9,23 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a network.
+ * The settings of a network. Use {@link #overlay} for a network with default settings. See {@code
+ * docs/networking.md} in the manual.
  *
- * @param name DNS label, unique in the swarm
+ * @param name the name of the network, which must be a DNS label and unique in its scope
  * @param labels free-form metadata
- * @param driver by default {@code overlay}
- * @param options options of the driver
- * @param internal whether its tasks have no connection to the outside
- * @param attachable whether plain containers may join
- * @param ingress whether it is the one network that carries published ports
- * @param ipv6 whether it also has IPv6 addresses
- * @param encrypted whether traffic between nodes is encrypted
- * @param pools its subnets; if empty, it gets the next free one when it is first used
+ * @param driver the name of the network driver; null means {@code overlay}
+ * @param options the options of the driver
+ * @param internal whether the network gives its tasks no access to the outside. The default is
+ *     false
+ * @param attachable whether standalone containers may join the network. The default is false
+ * @param ingress whether this is the swarm's single ingress network, which carries the traffic of
+ *     published ports. The default is false
+ * @param ipv6 whether the network has IPv6 addresses in addition to IPv4 addresses. The default is
+ *     false
+ * @param encrypted whether the network's traffic between nodes is encrypted. The default is false
+ * @param pools the subnets of the network, or an empty list to allocate a free subnet when the
+ *     network is first used
  */
 @RecordBuilder
 public record NetworkSpec(
@@ -36,6 +41,24 @@ public record NetworkSpec(
     List<IpPool> pools)
     implements NetworkSpecBuilder.With {
 
+  /**
+   * Creates and validates a network spec. Null lists and maps are treated as empty.
+   *
+   * @param name the name of the network, which must be a DNS label and unique in its scope
+   * @param labels free-form metadata
+   * @param driver the name of the network driver; null means {@code overlay}
+   * @param options the options of the driver
+   * @param internal whether the network gives its tasks no access to the outside
+   * @param attachable whether standalone containers may join the network
+   * @param ingress whether this is the swarm's single ingress network, which carries the traffic of
+   *     published ports
+   * @param ipv6 whether the network has IPv6 addresses in addition to IPv4 addresses
+   * @param encrypted whether the network's traffic between nodes is encrypted
+   * @param pools the subnets of the network, or an empty list to allocate a free subnet when the
+   *     network is first used
+   * @throws InvalidSpecException if the name is invalid, two subnets overlap, or an ingress network
+   *     is attachable
+   */
   public NetworkSpec {
     labels = Copies.map(labels);
     driver = Copies.or(driver, "overlay");
@@ -53,7 +76,10 @@ public record NetworkSpec(
     check.orThrow();
   }
 
-  /** In the order of their addresses, a subnet can only overlap the last one that did not. */
+  /**
+   * Records a fault for each subnet that overlaps another. After sorting by address, each subnet
+   * only needs to be compared with the last subnet that had no overlap.
+   */
   private static void checkDisjoint(List<Subnet> subnets, Check check) {
     if (subnets.size() < 2) {
       return;
@@ -80,24 +106,43 @@ public record NetworkSpec(
     }
   }
 
-  /** An overlay with the next free subnet. */
+  /**
+   * {@return a spec for an overlay network with default settings, whose subnet is allocated
+   * automatically}
+   *
+   * @param name the name of the network
+   * @throws InvalidSpecException if the name is not a valid DNS label
+   */
   public static NetworkSpec overlay(String name) {
     return NetworkSpecBuilder.builder().name(name).build();
   }
 
   /**
-   * A range of addresses of a network.
+   * A subnet of a network, with the rules for allocating addresses from it.
    *
-   * @param subnet the range
-   * @param range the part of it with the addresses for tasks; null for all
-   * @param gateway address of the gateway; null for the first
-   * @param reserved addresses, by name, that tasks never get
+   * @param subnet the subnet, whose prefix length must be at most 30 for IPv4
+   * @param range the part of the subnet from which tasks receive addresses, or null for the whole
+   *     subnet
+   * @param gateway the address of the gateway, or null for the first address
+   * @param reserved addresses that are never allocated to tasks, keyed by a descriptive name
    */
   public record IpPool(
       Subnet subnet, @Nullable Subnet range, @Nullable Ip gateway, Map<String, Ip> reserved) {
 
-    private static final int MAX_PREFIX_V4 = 30; // two usable addresses at the least
+    // A /30 subnet is the smallest that has two usable addresses.
+    private static final int MAX_PREFIX_V4 = 30;
 
+    /**
+     * Creates and validates an address pool.
+     *
+     * @param subnet the subnet, whose prefix length must be at most 30 for IPv4
+     * @param range the part of the subnet from which tasks receive addresses, or null for the whole
+     *     subnet
+     * @param gateway the address of the gateway, or null for the first address
+     * @param reserved addresses that are never allocated to tasks, keyed by a descriptive name
+     * @throws InvalidSpecException if the subnet is too small, an address is reserved twice, or the
+     *     range, the gateway or a reserved address is outside the subnet
+     */
     public IpPool {
       reserved = Copies.map(reserved);
       Check check = Check.of("IpPool");
@@ -129,7 +174,12 @@ public record NetworkSpec(
       check.orThrow();
     }
 
-    /** The whole subnet, gateway first. */
+    /**
+     * {@return a pool that covers a whole subnet and uses its first address as the gateway}
+     *
+     * @param subnet the subnet in CIDR notation, such as {@code 10.0.9.0/24}
+     * @throws InvalidSpecException if the subnet is malformed or too small
+     */
     public static IpPool of(String subnet) {
       return new IpPool(Subnet.parse(subnet), null, null, Map.of());
     }

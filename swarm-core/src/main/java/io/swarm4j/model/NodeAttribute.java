@@ -5,12 +5,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that tells nodes apart, under the name that it has in a {@link Constraint}: {@code
- * node.id}, {@code node.hostname}, {@code node.ip}, {@code node.role}, {@code node.platform.os},
- * {@code node.platform.arch}, {@code node.labels.<key>} or {@code engine.labels.<key>}.
+ * A property of a node that placement rules can refer to by name.
+ *
+ * <p>The attributes are {@code node.id}, {@code node.hostname}, {@code node.ip}, {@code node.role},
+ * {@code node.platform.os}, {@code node.platform.arch}, {@code node.labels.<key>} and {@code
+ * engine.labels.<key>}.
  */
 public final class NodeAttribute {
-  /** The node itself. */
+  /** The name of the attribute that identifies each individual node. */
   static final String NODE = "node.id";
 
   static final String ACCEPTED =
@@ -29,9 +31,10 @@ public final class NodeAttribute {
   }
 
   /**
-   * The attribute of a name, of which only the key of a label goes by upper and lower case.
+   * {@return the attribute with the given name}
    *
-   * @throws InvalidSpecException if no node has such an attribute
+   * @param name the name of the attribute, which is case-insensitive except for the key of a label
+   * @throws InvalidSpecException if the name is not that of a node attribute
    */
   public static NodeAttribute of(String name) {
     Function<Node, String> reader = reader(name);
@@ -42,7 +45,11 @@ public final class NodeAttribute {
     return new NodeAttribute(name, reader);
   }
 
-  /** Whether nodes have such an attribute. */
+  /**
+   * {@return whether the given name denotes a node attribute}
+   *
+   * @param name the name to test, such as {@code node.labels.zone}
+   */
   public static boolean exists(String name) {
     return reader(name) != null;
   }
@@ -69,12 +76,19 @@ public final class NodeAttribute {
     };
   }
 
-  /** Whether each node has a value of its own. */
+  /**
+   * {@return whether this attribute is {@code node.id}, which has a different value on every node}
+   */
   public boolean isNode() {
     return name.equalsIgnoreCase(NODE);
   }
 
-  /** Its value on a node; empty for a label that the node does not have. */
+  /**
+   * {@return the value of this attribute on a node, or an empty string for a label that the node
+   * does not have}
+   *
+   * @param node the node whose attribute is read
+   */
   public String on(Node node) {
     return reader.apply(node);
   }

@@ -10,30 +10,35 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself.
+ * The properties that a node reports about itself to the managers, such as its platform and
+ * resources.
  *
- * @param hostname its host name
- * @param platform operating system and architecture
- * @param resources what it has in all
- * @param engineVersion version of its runtime
- * @param engineLabels labels of its runtime, {@code engine.labels.*}
- * @param plugins plug-ins by type; empty if it did not say
- * @param trust whose word it trusts, and who vouches for it; null in a swarm without certificates
- * @param stuckRemovals what it should have removed and could not yet
- * @param trouble what else its runtime waits for in vain, such as an engine that takes no signals;
- *     empty if all is well
- * @param featureLevel the newest {@link FeatureLevel} that it knows
- * @param relay how other machines reach its tasks; null where they do without, or cannot
- * @param images which images it can run; null if it did not say
- * @param hostSubnets what its host uses beside the swarm: routes, and networks of its engine; new
- *     networks keep clear of them
- * @param declared the specs of the workers that it declares, encoded: they may need a higher
- *     feature level than the swarm has
- * @param dataPathAddress where other nodes send the packets of overlays, and probes of that path;
- *     empty if they send to the address in its status, and it takes no probes
- * @param ownRanges the addresses of its host, and the subnets of its engine's bridges; they are
- *     closed to the tasks of named scopes
- * @param reservedPorts those on which it listens, and that restricted services cannot publish
+ * @param hostname the host name of the node
+ * @param platform the operating system and processor architecture
+ * @param resources the total resources of the node
+ * @param engineVersion the version of the node's runtime
+ * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+ *     engine.labels.<key>}
+ * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+ * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+ *     certificates
+ * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+ * @param trouble a description of any other problem of the runtime, or an empty string if there is
+ *     none. An example is a Docker Engine that does not respond to signal requests
+ * @param featureLevel the highest {@link FeatureLevel} that the node supports
+ * @param relay the relay through which other machines reach the node's tasks, or null if the node
+ *     has no relay
+ * @param images the images that the node can run, or null if the node did not report them
+ * @param hostSubnets the subnets that the host's routes and engine networks use outside the swarm.
+ *     New swarm networks avoid these subnets
+ * @param declared the encoded specs of the workers that the node's application declares. They are
+ *     encoded because they may need a higher feature level than the swarm has
+ * @param dataPathAddress the address to which other nodes send overlay packets and probes of that
+ *     path. If it is empty, they use the address in the node's status and send no probes
+ * @param ownRanges the addresses of the host and the subnets of its engine's bridges, which tasks
+ *     of named scopes must not reach
+ * @param reservedPorts the ports on which the node itself listens, which services under the
+ *     restricted profile cannot publish
  */
 @RecordBuilder
 public record NodeDescription(
@@ -56,11 +61,22 @@ public record NodeDescription(
     List<Integer> reservedPorts)
     implements NodeDescriptionBuilder.With {
 
-  /** Of a node that has not spoken yet. */
+  /** The empty description of a node that has not reported its properties yet. */
   public static final NodeDescription UNKNOWN =
       new NodeDescription("", new Platform("", ""), Resources.NONE, "", Map.of(), List.of());
 
-  /** Of a node without certificates that is well. */
+  /**
+   * Creates the description of a node that has no certificates and no problems, and supports only
+   * the first feature level.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   */
   public NodeDescription(
       String hostname,
       Platform platform,
@@ -71,7 +87,22 @@ public record NodeDescription(
     this(hostname, platform, resources, engineVersion, engineLabels, plugins, null, List.of(), "");
   }
 
-  /** Of a node that knows the first feature level only. */
+  /**
+   * Creates the description of a node that supports only the first feature level.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+   *     certificates
+   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+   * @param trouble a description of any other problem of the runtime, or an empty string if there
+   *     is none
+   */
   public NodeDescription(
       String hostname,
       Platform platform,
@@ -95,7 +126,24 @@ public record NodeDescription(
         FeatureLevel.FIRST);
   }
 
-  /** Of a node that relays nothing. */
+  /**
+   * Creates the description of a node that has no relay, and reports neither its images nor its
+   * host's networks.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+   *     certificates
+   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+   * @param trouble a description of any other problem of the runtime, or an empty string if there
+   *     is none
+   * @param featureLevel the highest {@link FeatureLevel} that the node supports
+   */
   public NodeDescription(
       String hostname,
       Platform platform,
@@ -121,7 +169,25 @@ public record NodeDescription(
         null);
   }
 
-  /** Of a node that does not say which images it can run. */
+  /**
+   * Creates the description of a node that reports neither its images nor its host's networks.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+   *     certificates
+   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+   * @param trouble a description of any other problem of the runtime, or an empty string if there
+   *     is none
+   * @param featureLevel the highest {@link FeatureLevel} that the node supports
+   * @param relay the relay through which other machines reach the node's tasks, or null if the node
+   *     has no relay
+   */
   public NodeDescription(
       String hostname,
       Platform platform,
@@ -153,7 +219,32 @@ public record NodeDescription(
         List.of());
   }
 
-  /** Of a node that does not tell its ports. */
+  /**
+   * Creates the description of a node that reports no reserved ports.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+   *     certificates
+   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+   * @param trouble a description of any other problem of the runtime, or an empty string if there
+   *     is none
+   * @param featureLevel the highest {@link FeatureLevel} that the node supports
+   * @param relay the relay through which other machines reach the node's tasks, or null if the node
+   *     has no relay
+   * @param images the images that the node can run, or null if the node did not report them
+   * @param hostSubnets the subnets that the host's routes and engine networks use outside the swarm
+   * @param declared the encoded specs of the workers that the node's application declares
+   * @param dataPathAddress the address to which other nodes send overlay packets and probes of that
+   *     path
+   * @param ownRanges the addresses of the host and the subnets of its engine's bridges, which tasks
+   *     of named scopes must not reach
+   */
   public NodeDescription(
       String hostname,
       Platform platform,
@@ -191,6 +282,35 @@ public record NodeDescription(
         List.of());
   }
 
+  /**
+   * Creates a node description. Null strings and collections are treated as empty, and a feature
+   * level below {@link FeatureLevel#FIRST} is raised to that level.
+   *
+   * @param hostname the host name of the node
+   * @param platform the operating system and processor architecture
+   * @param resources the total resources of the node
+   * @param engineVersion the version of the node's runtime
+   * @param engineLabels the labels of the node's runtime, which constraints match as {@code
+   *     engine.labels.<key>}
+   * @param plugins the runtime's plug-ins, or an empty list if the node reported none
+   * @param trust the fingerprints and expiry of the node's certificates, or null in a swarm without
+   *     certificates
+   * @param stuckRemovals the leftovers of tasks that the node has so far failed to remove
+   * @param trouble a description of any other problem of the runtime, or an empty string if there
+   *     is none
+   * @param featureLevel the highest {@link FeatureLevel} that the node supports
+   * @param relay the relay through which other machines reach the node's tasks, or null if the node
+   *     has no relay
+   * @param images the images that the node can run, or null if the node did not report them
+   * @param hostSubnets the subnets that the host's routes and engine networks use outside the swarm
+   * @param declared the encoded specs of the workers that the node's application declares
+   * @param dataPathAddress the address to which other nodes send overlay packets and probes of that
+   *     path
+   * @param ownRanges the addresses of the host and the subnets of its engine's bridges, which tasks
+   *     of named scopes must not reach
+   * @param reservedPorts the ports on which the node itself listens, which services under the
+   *     restricted profile cannot publish
+   */
   public NodeDescription {
     reservedPorts = Copies.list(reservedPorts);
     hostname = Copies.or(hostname, "");
@@ -232,13 +352,22 @@ public record NodeDescription(
   }
 
   /**
-   * The images that a node can run. New tasks go to nodes that have registered their image; if no
-   * node that their service allows has, to those that pull.
+   * The images that a node can run. New tasks are placed on nodes that have registered their image.
+   * If none of the nodes that a service allows has registered the image, the tasks are placed on
+   * nodes that can pull it.
    *
-   * @param registered names of Java code or programs, as {@code name:tag}, in order
-   * @param pulls whether it can fetch other images, as a container engine does
+   * @param registered the image names under which Java code or programs are registered on the node
+   * @param pulls whether the node can pull other images, as a container engine can
    */
   public record Images(List<String> registered, boolean pulls) {
+    /**
+     * Creates the image list of a node. The names are normalized to {@code name:tag} and sorted,
+     * and duplicates are removed.
+     *
+     * @param registered the image names under which Java code or programs are registered on the
+     *     node
+     * @param pulls whether the node can pull other images, as a container engine can
+     */
     public Images {
       registered =
           Copies.list(registered).stream()
@@ -261,24 +390,30 @@ public record NodeDescription(
     }
   }
 
-  /** A plug-in, such as type {@code Volume}, name {@code local}. */
+  /**
+   * A plug-in of a node's runtime.
+   *
+   * @param type the type of the plug-in, such as {@code Volume}
+   * @param name the name of the plug-in, such as {@code local}
+   */
   public record Plugin(String type, String name) {}
 
   /**
-   * How a node is known to others.
+   * A summary of the certificates that a node uses.
    *
-   * @param root fingerprint of the root certificate that it trusts
-   * @param issuer fingerprint of the key that signed its certificate
-   * @param expires when its certificate ends
+   * @param root the fingerprint of the root certificate that the node trusts
+   * @param issuer the fingerprint of the key that signed the node's certificate
+   * @param expires the time at which the node's certificate expires
    */
   public record Trust(String root, String issuer, Instant expires) {}
 
   /**
-   * Where a node takes connections of other machines to its tasks, in a swarm whose tasks have
-   * loopback addresses.
+   * The relay through which other machines connect to a node's tasks. A relay is needed when tasks
+   * have loopback addresses, which other machines cannot reach directly.
    *
-   * @param address host and port
-   * @param machine tells machines apart: nodes of the same one share its loopback network
+   * @param address the address of the relay, as {@code host:port}
+   * @param machine an identifier of the node's machine. Nodes with the same identifier share a
+   *     loopback network
    */
   public record Relay(String address, String machine) {}
 }

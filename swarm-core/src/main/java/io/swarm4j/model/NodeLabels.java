@@ -7,21 +7,30 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The well-known node labels that control scheduling: pool, reserved resources and overcommit. */
+/**
+ * Defines the node labels that control scheduling. They assign a node to a pool, withhold resources
+ * from tasks, or overcommit CPUs. See {@code docs/placement.md} in the manual.
+ */
 public final class NodeLabels {
   /**
-   * Name of the pool that a node belongs to. It takes tasks only of services that have a constraint
-   * on this label.
+   * The node label that assigns a node to a named pool. Such a node runs only the tasks of services
+   * that have a constraint on this label.
    */
   public static final String POOL = "swarm4j.pool";
 
-  /** CPUs that tasks do not get, such as {@code 0.5}. */
+  /** The node label that withholds a number of CPUs from task reservations, such as {@code 0.5}. */
   public static final String RESERVED_CPUS = "swarm4j.reserved.cpus";
 
-  /** Memory that tasks do not get, such as {@code 512m} or {@code 2g}. */
+  /**
+   * The node label that withholds an amount of memory from task reservations, such as {@code 512m}
+   * or {@code 2g}.
+   */
   public static final String RESERVED_MEMORY = "swarm4j.reserved.memory";
 
-  /** How often each CPU may be reserved, such as {@code 1.5}. */
+  /**
+   * The node label that multiplies the CPUs that tasks can reserve by a factor from 0.1 to 100,
+   * such as {@code 1.5}.
+   */
   public static final String CPU_OVERCOMMIT = "swarm4j.cpu.overcommit";
 
   private static final String POOL_KEY = "node.labels." + POOL;
@@ -32,10 +41,12 @@ public final class NodeLabels {
   private NodeLabels() {}
 
   /**
-   * Checks labels that a user gives a node. What is stored is not checked: earlier versions take
-   * any value.
+   * Validates the resource labels that a user sets on a node. Labels that are already stored are
+   * not validated, because earlier versions accepted any value.
    *
-   * @throws InvalidSpecException with each of these labels whose value has no meaning
+   * @param labels the labels of the node
+   * @throws InvalidSpecException if a label for reserved CPUs, reserved memory or CPU overcommit
+   *     has an invalid value
    */
   public static void check(Map<String, String> labels) {
     Check check = Check.of("NodeSpec");
@@ -77,7 +88,10 @@ public final class NodeLabels {
     return MEMORY.matcher(text.toLowerCase(Locale.ROOT)).matches();
   }
 
-  /** What is left for tasks of what a node has. A value without meaning has no effect. */
+  /**
+   * Returns the resources that remain for tasks after applying the node's reservation and
+   * overcommit labels. A label with an invalid value is ignored.
+   */
   static Resources capacity(Resources total, Map<String, String> labels) {
     String cpus = labels.get(RESERVED_CPUS);
     String memory = labels.get(RESERVED_MEMORY);
@@ -102,7 +116,14 @@ public final class NodeLabels {
     return (long) Math.min(Long.MAX_VALUE, Long.parseLong(parts.group(1)) * Math.pow(1024, unit));
   }
 
-  /** Whether a node is open to tasks with these constraints, as far as its pool goes. */
+  /**
+   * {@return whether a node's pool admits tasks with the given constraints} A node without a pool
+   * admits all tasks. A node in a pool admits only tasks that have a constraint on the {@link
+   * #POOL} label.
+   *
+   * @param node the node to test
+   * @param constraints the placement constraints of the task
+   */
   public static boolean admits(Node node, List<Constraint> constraints) {
     return !node.spec().labels().containsKey(POOL)
         || constraints.stream().anyMatch(constraint -> constraint.key().equalsIgnoreCase(POOL_KEY));

@@ -8,15 +8,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a node that operators can change.
  *
- * @param name a name of your choice; may be null
- * @param labels labels for constraints and preferences, {@code node.labels.*}; those in {@link
- *     NodeLabels} say what services get of the node
- * @param role the intended role
- * @param availability whether it runs tasks
+ * @param name an optional name for the node, or null
+ * @param labels the labels that placement rules match as {@code node.labels.<key>}. The labels in
+ *     {@link NodeLabels} also limit what services can use of the node
+ * @param role the desired role; null means {@code WORKER}
+ * @param availability whether the node may receive and keep tasks; null means {@code ACTIVE}
  */
 public record NodeSpec(
     @Nullable String name, Map<String, String> labels, NodeRole role, Availability availability) {
 
+  /**
+   * Creates and validates a node spec. A null map of labels is treated as empty.
+   *
+   * @param name an optional name for the node, or null
+   * @param labels the labels that placement rules match as {@code node.labels.<key>}
+   * @param role the desired role; null means {@code WORKER}
+   * @param availability whether the node may receive and keep tasks; null means {@code ACTIVE}
+   * @throws InvalidSpecException if the key of a label is blank
+   */
   public NodeSpec {
     labels = Copies.map(labels);
     role = Copies.or(role, NodeRole.WORKER);
@@ -28,22 +37,39 @@ public record NodeSpec(
     check.orThrow();
   }
 
-  /** Active, without labels. */
+  /**
+   * {@return a spec for an active node with the given role and no labels}
+   *
+   * @param role the desired role of the node
+   */
   public static NodeSpec of(NodeRole role) {
     return new NodeSpec(null, Map.of(), role, Availability.ACTIVE);
   }
 
-  /** The same with another availability. */
+  /**
+   * {@return a copy of this spec with the given availability}
+   *
+   * @param newAvailability whether the node may receive and keep tasks
+   */
   public NodeSpec withAvailability(Availability newAvailability) {
     return new NodeSpec(name, labels, role, newAvailability);
   }
 
-  /** The same with another role. */
+  /**
+   * {@return a copy of this spec with the given role}
+   *
+   * @param newRole the desired role of the node
+   */
   public NodeSpec withRole(NodeRole newRole) {
     return new NodeSpec(name, labels, newRole, availability);
   }
 
-  /** The same with other labels. */
+  /**
+   * {@return a copy of this spec with the given labels}
+   *
+   * @param newLabels the labels that replace the current ones
+   * @throws InvalidSpecException if the key of a label is blank
+   */
   public NodeSpec withLabels(Map<String, String> newLabels) {
     return new NodeSpec(name, newLabels, role, availability);
   }

@@ -4,33 +4,48 @@ import io.swarm4j.model.Node.NodeState;
 import java.time.Instant;
 
 /**
- * Whether a node is in reach.
+ * The status of a node's connection to the managers.
  *
- * @param state in reach or not
- * @param message why, as in Docker
- * @param address address that its managers see
- * @param since when it came into this state
+ * @param state the connection state
+ * @param message the reason for the state, in Docker's wording
+ * @param address the node's address as the managers see it
+ * @param since the time at which the node entered this state
  */
 public record NodeStatus(NodeState state, String message, String address, Instant since) {
 
-  /** The message of a node that is down, and that the leader has not heard for a whole fence. */
+  /**
+   * The status message of a node that is down and has been silent for so long that its fenced tasks
+   * must have stopped.
+   */
   private static final String LEASE_EXPIRED = "heartbeat failure: its lease has expired";
 
   /**
-   * Whether the message says that the node has been silent for longer than a lease, in a swarm with
-   * {@link ClusterSpec#failover}. No successor depends on it: a fenced task whose lease has expired
-   * is {@link TaskState#ORPHANED}.
+   * {@return whether the node is down and has been silent for longer than its lease} This applies
+   * only to swarms that set {@link ClusterSpec#failover()}.
+   *
+   * <p>The start of a replacement task does not depend on this flag. Instead, a fenced task whose
+   * lease has expired is marked as {@link TaskState#ORPHANED}.
    */
   public boolean isLeaseExpired() {
     return state == NodeState.DOWN && message.equals(LEASE_EXPIRED);
   }
 
-  /** The same node, down and without a lease. */
+  /**
+   * {@return a copy of this status that marks the node as down because its lease has expired}
+   *
+   * @param at the current time, which becomes {@link #since()} unless the node is already down
+   */
   public NodeStatus withLeaseExpired(Instant at) {
     return to(NodeState.DOWN, LEASE_EXPIRED, state == NodeState.DOWN ? since : at);
   }
 
-  /** The same node in another state. */
+  /**
+   * {@return a status with the given state and the same address as this status}
+   *
+   * @param newState the new connection state
+   * @param newMessage the reason for the new state
+   * @param at the time at which the node entered the new state
+   */
   public NodeStatus to(NodeState newState, String newMessage, Instant at) {
     return new NodeStatus(newState, newMessage, address, at);
   }

@@ -3,10 +3,10 @@ package io.swarm4j.model;
 import java.time.Instant;
 
 /**
- * One of the keys from which nodes derive what encrypts their traffic on overlays.
+ * A key from which nodes derive the keys that encrypt overlay network traffic.
  *
- * @param number higher than those of all keys before
- * @param secret the key itself
- * @param madeAt when it was made
+ * @param number the sequence number, which is higher than the numbers of all earlier keys
+ * @param secret the key material
+ * @param madeAt the time at which the key was generated
  */
 public record OverlayKey(int number, Payload secret, Instant madeAt) {}

@@ -1,28 +1,39 @@
 package io.swarm4j.model;
 
-/** A task's right to read a secret or config. */
+/** A reference that makes a secret or config available to a task as a file. */
 public sealed interface PayloadReference permits SecretReference, ConfigReference {
 
-  /** Name or id; {@code name@version} pins a version, a bare name follows the latest. */
+  /**
+   * {@return the name or id of the secret or config} A plain name follows the latest version, and
+   * {@code name@version} pins a version.
+   */
   String target();
 
-  /** Where it appears. */
+  /** {@return the path, owner and permissions of the file inside the task} */
   FileTarget file();
 
-  /** What a new version does to the task. */
+  /** {@return the policy that specifies how a new version affects running tasks} */
   ChangePolicy onChange();
 
-  /** Whether it is a secret rather than a config. */
+  /** {@return whether this reference is to a secret rather than a config} */
   default boolean isSecret() {
     return this instanceof SecretReference;
   }
 
-  /** The absolute path at which it appears inside a task. */
+  /**
+   * {@return the absolute path of the file inside the task} A relative name is resolved against
+   * {@code /run/secrets/} for a secret, and against {@code /} for a config.
+   */
   default String path() {
     return file().pathIn(isSecret() ? FileTarget.SECRETS : "/");
   }
 
-  /** Whether it means {@code news} as soon as that is the latest version. */
+  /**
+   * {@return whether this reference switches to the given version once that version is the latest}
+   * This is the case if the reference names the same secret or config without pinning a version.
+   *
+   * @param news a new version of a secret or config
+   */
   default boolean follows(PayloadVersion news) {
     return isSecret() == news.secret() && target().equalsIgnoreCase(news.name());
   }

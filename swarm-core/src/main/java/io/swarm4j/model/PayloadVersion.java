@@ -1,15 +1,20 @@
 package io.swarm4j.model;
 
 /**
- * Which version of a secret or config a task has in place.
+ * Identifies one version of a secret or config, such as the version that a task currently has.
  *
- * @param secret whether it is a secret rather than a config
- * @param name its name
- * @param version ordinal among those of the same name, from 1
+ * @param secret whether the object is a secret rather than a config
+ * @param name the name of the secret or config
+ * @param version the number of the version, starting at 1
  */
 public record PayloadVersion(boolean secret, String name, int version) {
 
-  /** Whether it is another version of the same secret or config, or the same one. */
+  /**
+   * {@return whether both versions belong to the same secret or config, regardless of their
+   * numbers}
+   *
+   * @param other the version to compare with
+   */
   public boolean isVersionOf(PayloadVersion other) {
     return secret == other.secret && name.equalsIgnoreCase(other.name);
   }

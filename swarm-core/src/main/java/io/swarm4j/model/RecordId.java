@@ -5,14 +5,21 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Identity of a record; it follows from the record's scope, kind and name. */
+/**
+ * The id of a {@link StoredRecord}, which is derived from the record's scope, kind and name.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
+ */
 @SinceLevel(3)
 public record RecordId(long hi, long lo) implements Id {
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static RecordId parse(String text) {
     return IdText.parse("RecordId", text, RecordId::new);
@@ -32,7 +39,8 @@ public record RecordId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // ids are uniformly random: any 32 bits of them are a good hash
+    // Ids are uniformly distributed, so any 32 of their bits make a good hash code.
+    return Long.hashCode(lo);
   }
 
   @Override

@@ -1,13 +1,21 @@
 package io.swarm4j.model;
 
-/** Identity of a scope; a scope that is removed and created again has a new one. */
+/**
+ * The id of a scope. A scope that is removed and created again under the same name receives a new
+ * id.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
+ */
 @SinceLevel(3)
 public record ScopeId(long hi, long lo) implements Id {
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static ScopeId parse(String text) {
     return IdText.parse("ScopeId", text, ScopeId::new);
@@ -15,7 +23,8 @@ public record ScopeId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // ids are uniformly random: any 32 bits of them are a good hash
+    // Ids are uniformly distributed, so any 32 of their bits make a good hash code.
+    return Long.hashCode(lo);
   }
 
   @Override

@@ -20,9 +20,11 @@ public record TaskId(long hi, long lo) implements Id {
   }
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static TaskId parse(String text) {
     return IdText.parse("TaskId", text, TaskId::new);

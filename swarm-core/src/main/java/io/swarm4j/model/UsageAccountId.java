@@ -1,6 +1,12 @@
 package io.swarm4j.model;
 
-/** Identity of a {@link UsageAccount}: the bits of the id of its task, service or scope. */
+/**
+ * The id of a {@link UsageAccount}. It has the same bits as the id of the task, service or scope
+ * whose usage the account holds.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
+ */
 @Internal
 @SinceLevel(3)
 public record UsageAccountId(long hi, long lo) implements Id {
@@ -14,9 +20,11 @@ public record UsageAccountId(long hi, long lo) implements Id {
   }
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static UsageAccountId parse(String text) {
     return IdText.parse("UsageAccountId", text, UsageAccountId::new);
@@ -24,7 +32,8 @@ public record UsageAccountId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // ids are uniformly random: any 32 bits of them are a good hash
+    // Ids are uniformly distributed, so any 32 of their bits make a good hash code.
+    return Long.hashCode(lo);
   }
 
   @Override

@@ -3,14 +3,21 @@ package io.swarm4j.model;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
-/** Identity of a volume; it follows from the volume's scope, name and node. */
+/**
+ * The id of a volume, which is derived from the volume's scope, name and node.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
+ */
 @SinceLevel(3)
 public record VolumeId(long hi, long lo) implements Id {
 
   /**
-   * Reads the 25-character text form.
+   * Parses an id from the text that {@link #toString} returns.
    *
-   * @throws InvalidSpecException if the text is not an id
+   * @param text 25 digits and lower-case letters
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
    */
   public static VolumeId parse(String text) {
     return IdText.parse("VolumeId", text, VolumeId::new);
@@ -29,7 +36,8 @@ public record VolumeId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // ids are uniformly random: any 32 bits of them are a good hash
+    // Ids are uniformly distributed, so any 32 of their bits make a good hash code.
+    return Long.hashCode(lo);
   }
 
   @Override
