@@ -29,12 +29,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Many nodes in one process, to load managers with. Each has an identity, a certificate, a TLS
- * connection and a session of its own, and runs simulated tasks; all share a few threads, and keep
- * nothing on disk.
+ * Runs many lightweight nodes in one process to put load on managers. Each node has its own
+ * identity, certificate, TLS connection and session, and runs simulated tasks. All nodes share a
+ * few threads and store nothing on disk.
  *
- * @deprecated It is a tool of the benchmarks, which have their own: {@code examples/run bench
- *     sessions}.
+ * @deprecated This class was a tool for the benchmarks, which now have their own implementation.
+ *     Run {@code examples/run bench sessions} instead.
  */
 @Deprecated
 @Internal
@@ -56,10 +56,14 @@ public final class AgentFleet implements AutoCloseable {
   }
 
   /**
-   * Lets nodes join a swarm, one after the other.
+   * Creates nodes and joins them to a swarm, one after another. The nodes do not open their
+   * sessions until {@link #start} is called.
    *
-   * @param token of a role's join token; each node is used as a worker
-   * @param manager address of the manager that leads
+   * @param token a join token; every node acts as a worker, regardless of the token's role
+   * @param manager the address of the leader, as {@code HOST[:PORT]}
+   * @param count the number of nodes
+   * @param time the source of time and threads
+   * @return the fleet, which the caller must close
    */
   public static AgentFleet join(String token, String manager, int count, Time time) {
     AgentFleet fleet = new AgentFleet(time);
@@ -114,9 +118,10 @@ public final class AgentFleet implements AutoCloseable {
   }
 
   /**
-   * Lets the nodes open their sessions, each at a random moment.
+   * Makes each node open its session at a random time, because the machines of a real data centre
+   * do not all start at the same instant.
    *
-   * @param spread time within which all have begun: a data centre does not start at one instant
+   * @param spread the period within which all nodes start
    */
   public void start(Duration spread) {
     for (Agent agent : agents) {
@@ -124,7 +129,7 @@ public final class AgentFleet implements AutoCloseable {
     }
   }
 
-  /** Ends all sessions. */
+  /** Closes the sessions and connections of all nodes. */
   @Override
   public void close() {
     agents.forEach(Closeables::quietly);

@@ -61,8 +61,19 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * A node as one of a configured list of members: carries out on the node, its disk and the network
- * what {@link Formation} decides, and answers the other members. Thread-safe.
+ * Runs a {@link SwarmNode} as one member of a cluster with a configured list of members. {@link
+ * Formation} decides whether the member creates, joins or resumes the swarm. This class carries out
+ * those decisions on the node, its data directory and the network, and it answers the requests of
+ * the other members.
+ *
+ * <p>The member owns its formation phase, which is persisted in a {@link FormationFile}, and a
+ * temporary server that answers on the node's port while no manager is running. It also owns the
+ * one {@link Host} behind the application's {@code Swarm}. That host exists before the cluster is
+ * formed, so the application can start without the other members, but its reads and writes wait and
+ * may time out until then.
+ *
+ * <p>This class is thread-safe. {@code Formation} runs on the member's event loop, blocking steps
+ * run on separate worker threads, and requests from other members arrive on gRPC threads.
  */
 final class ClusterMember implements Formation.Member, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
@@ -77,10 +88,13 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private final MemberList members;
   private final HostPort listen;
 
-  /** The only swarm that this member may be part of; null for any. */
+  /**
+   * The configured id of the only swarm that this member may belong to, or null if it may belong to
+   * any swarm.
+   */
   private final @Nullable ClusterId required;
 
-  /** The address that the builder was given for this member; null if none. */
+  /** The advertised address that was configured for this member, or null if none was configured. */
   private final @Nullable String advertised;
 
   private final FormationFile file;
@@ -96,7 +110,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   private volatile @Nullable NodeIdentity identity;
   private volatile boolean closing;
 
-  /** Answers other members on the node's port while no manager does. */
+  /**
+   * A temporary server that answers the other members on the node's port while no manager is
+   * running, or null otherwise.
+   */
   private @Nullable NodeServer standIn;
 
   ClusterMember(
@@ -142,9 +159,11 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   }
 
   /**
-   * Resumes from the disk, or listens for the other members.
+   * Resumes the node from its data directory if the stored state belongs to the configured members.
+   * Otherwise starts listening for the other members and begins cluster formation.
    *
-   * @param recovered whether the operator has just made this directory that of the cluster
+   * @param recovered whether the operator has just restored or recovered the cluster into this
+   *     directory
    */
   void start(boolean recovered) {
     if (recovered) {
@@ -178,7 +197,11 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     return own;
   }
 
-  /** A state of other members could be a second swarm, so the listed ones are asked first. */
+  /**
+   * Checks whether the stored state belongs to the configured list of members. State that was
+   * formed with other members could be a second swarm, so the node does not resume it before it has
+   * contacted the listed members.
+   */
   private boolean isOfThisList(Memory memory) {
     return file.hasList(members)
         || memory.managers().stream().filter(members.entries()::contains).count()
@@ -191,13 +214,20 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     }
   }
 
-  /** Has a node that is about to start answer the other members. */
+  /**
+   * Prepares a node that is about to start, so that its server also answers the formation requests
+   * of the other members.
+   */
   void prepare(MemberNode fresh) {
-    identity = checked(fresh.identity()); // before it answers
+    // The cluster id must be checked before the node answers any request.
+    identity = checked(fresh.identity());
     fresh.shareWith(service, host.options().audit());
   }
 
-  /** The node has become a member, or resumed as one. */
+  /**
+   * Called when the node has started as a member of a swarm, whether it has just entered the swarm
+   * or has resumed from its data directory.
+   */
   void running(MemberNode member) {
     if (phase == Phase.FORMED) {
       open(member);
@@ -214,7 +244,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     node.becameMember();
   }
 
-  /** What the application's one facade stands on. */
+  /**
+   * Returns the backend of the application's {@code Swarm}, which stays the same before and after
+   * the cluster is formed.
+   */
   Host host() {
     return host;
   }
@@ -279,7 +312,9 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
           List<String> addresses = MemberLists.resolve(members);
           MemberNode member = node.member();
           if (member != null) {
-            member.alsoTry(addresses); // so that all may have moved at once
+            // This lets the node find the managers even if all their addresses have changed at
+            // once.
+            member.alsoTry(addresses);
           }
           return addresses;
         });
@@ -288,7 +323,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
   @Override
   public CompletionStage<Standing> ask(String address) {
     if (address.equals(advertised)) {
-      return CompletableFuture.completedFuture(standing()); // it may not reach itself there
+      // Answer locally, because this member may be unable to reach its own advertised address.
+      return CompletableFuture.completedFuture(standing());
     }
     return meet(address, null)
         .whenComplete((reply, failure) -> noteSecret(address, failure))
@@ -352,7 +388,10 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     }
   }
 
-  /** Until the file says that this has succeeded, a restart begins with an empty directory. */
+  /**
+   * Runs the step that creates or joins the swarm. The phase is first saved as {@code ENTERING}, so
+   * that a restart before the step has succeeded begins with an empty data directory.
+   */
   private void enter(Runnable entry) {
     file.save(Phase.ENTERING, members);
     phase = Phase.ENTERING;
@@ -423,7 +462,7 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
     ManagerPart part = manager();
     if (part != null
         && MemberReplacement.surplus(part.view(), members, settings.time().now()) != null) {
-      var unused = // tried again if it fails
+      var unused = // A failed release is retried, so the result can be ignored.
           part.manager().control().submit(tx -> MemberReplacement.releaseSurplus(tx, members));
     }
   }
@@ -483,7 +522,8 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
         || !MemberReplacement.isReplaced(part.view(), asker)) {
       return CompletableFuture.completedFuture(new Reply(own, null));
     }
-    return part.caughtUp() // a former leader may not have heard of the asker yet
+    // Catch up first, because a deposed leader may not know the asking node yet.
+    return part.caughtUp()
         .thenApply(
             now ->
                 new Reply(
@@ -491,14 +531,14 @@ final class ClusterMember implements Formation.Member, AutoCloseable {
                     null));
   }
 
-  /** Begins no further step, before the node closes. */
+  /** Stops cluster formation from starting any further step. Called before the node is closed. */
   void stop() {
     closing = true;
     backend.end();
     stopListening();
   }
 
-  /** Ends all else, after the node has closed. */
+  /** Releases the member's threads and connections. Called after the node has been closed. */
   @Override
   public void close() {
     stop();

@@ -4,13 +4,16 @@ import io.swarm4j.model.Node.Availability;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is told when it begins or joins a swarm, and remembers until it leaves.
+ * The addresses and initial availability with which a node creates or joins a swarm. The node
+ * remembers the addresses until it leaves the swarm.
  *
- * @param listen where it listens for other nodes, {@code HOST[:PORT]} or the name of a network
- *     interface; null for what its builder was told
- * @param advertise where other nodes find it, in the same form; null as for {@code listen}
- * @param dataAddress the address of its tasks and published ports, or an interface; null as before
- * @param availability whether it takes tasks at first
+ * @param listen the address on which the node listens for other nodes, as {@code HOST[:PORT]} or
+ *     the name of a network interface, or null to use the builder's setting
+ * @param advertise the address at which other nodes reach this node, in the same form as {@code
+ *     listen}, or null to use the builder's setting
+ * @param dataAddress the address or network interface for the node's tasks and published ports, or
+ *     null to use the builder's setting
+ * @param availability whether the node initially accepts tasks
  */
 public record EntryOptions(
     @Nullable String listen,
@@ -18,7 +21,7 @@ public record EntryOptions(
     @Nullable String dataAddress,
     Availability availability) {
 
-  /** What the builder was told, and active. */
+  /** Options that use the builder's addresses and let the node accept tasks. */
   public static final EntryOptions DEFAULT =
       new EntryOptions(null, null, null, Availability.ACTIVE);
 }

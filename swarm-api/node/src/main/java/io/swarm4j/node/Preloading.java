@@ -7,23 +7,37 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs steps in the background, and ignores their failure.
+ * Runs warm-up steps on a background thread and ignores their failures.
  *
- * @deprecated a node preloads nothing; use a class archive of the JDK for a faster start
+ * @deprecated Nodes no longer use this class. To start faster, use a class data archive of the JDK
+ *     instead.
  */
 @Deprecated(since = "0.3.0")
 @Internal
 public final class Preloading implements AutoCloseable {
   private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
 
-  /** Uses a library once, without any effect on the node. */
+  /**
+   * A warm-up step that uses a library once to load its classes, without any effect on the node.
+   */
   public interface Step {
+    /**
+     * Performs the step.
+     *
+     * @throws Exception if the step fails, in which case the remaining steps are skipped
+     */
     void run() throws Exception;
   }
 
   private Preloading() {}
 
-  /** Takes the steps one after the other, in the background. */
+  /**
+   * Starts a background thread that runs the steps one after another.
+   *
+   * @param time the source of the thread
+   * @param steps the steps to run
+   * @return a handle for waiting until the steps have finished
+   */
   public static Preloading begin(Time time, Step... steps) {
     Preloading preloading = new Preloading();
     time.newThreads("swarm-preloading").newThread(() -> preloading.run(steps)).start();
@@ -42,12 +56,15 @@ public final class Preloading implements AutoCloseable {
     }
   }
 
-  /** Waits for the last step. */
+  /** Blocks until all steps have finished or one of them has failed. */
   public void await() {
     done.join();
   }
 
-  /** The same, so that no thread outlives a start. */
+  /**
+   * Blocks until the steps have finished, so that the background thread does not outlive the start
+   * of the node.
+   */
   @Override
   public void close() {
     await();

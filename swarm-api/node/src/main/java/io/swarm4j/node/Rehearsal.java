@@ -12,21 +12,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads what the first entry of this JVM into a swarm needs before a client waits for it: classes
- * for certificates and TLS take longer than all the rest of {@code swarm init}, which clients give
- * up after a few seconds.
+ * Preloads the certificate and TLS classes in the background, before this JVM first creates or
+ * joins a swarm. Loading these classes takes longer than all the rest of {@code swarm init}, and
+ * clients give up on that request after a few seconds.
  */
 final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
   private static final AtomicBoolean BEGUN = new AtomicBoolean();
   private static final CountDownLatch OVER = new CountDownLatch(1);
 
-  /** A program that enters a swarm at once has no use for it. */
+  /**
+   * The delay before preloading starts. A program that creates or joins a swarm within this time
+   * would gain nothing from preloading, so it is skipped.
+   */
   private static final long PAUSE_MILLIS = 200;
 
   private Rehearsal() {}
 
-  /** Begins once per JVM, in the background; what is made is forgotten. */
+  /**
+   * Starts preloading on a background thread, at most once per JVM. The certificates and TLS
+   * contexts that it creates are discarded.
+   */
   static void begin(NodeSettings settings) {
     if (!BEGUN.getAndSet(true)) {
       Time time = settings.time();
@@ -34,7 +40,10 @@ final class Rehearsal {
     }
   }
 
-  /** A swarm is entered: what has not been loaded by now is loaded by that. */
+  /**
+   * Cancels preloading if it has not started yet. Called when the node creates, joins or resumes a
+   * swarm, which loads the same classes anyway.
+   */
   static void end() {
     OVER.countDown();
   }

@@ -58,25 +58,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This process as a node: it begins a swarm or joins one, and is a member from then on, over
- * restarts, until it leaves.
+ * Runs this process as one node of a swarm that spans several processes or machines. The node
+ * creates a swarm or joins one, and then remains a member across restarts until it leaves.
  *
  * <pre>{@code
  * try (SwarmNode node = SwarmNode.builder(Path.of("data")).start()) {
  *   if (!node.isMember()) {
  *     node.init();
  *   }
- *   node.swarm().services().create(ServiceSpec.of("web", "hello"));
+ *   node.swarm().services().apply(ServiceSpec.of("web", "hello"));
  * }
  * }</pre>
  *
- * <p>A node that is built with {@link SwarmNodeBuilder#members(List) members} founds or joins their
- * swarm by itself.
+ * <p>Other nodes {@linkplain #join(String, String) join} with this manager's {@link #address} and a
+ * {@link #joinToken}. Alternatively, a node that is built with a list of {@link
+ * SwarmNodeBuilder#members(List) members} creates or joins their swarm automatically.
  *
- * <p>On a manager the typed APIs read its own copy of the state, which is never older than what it
- * has written itself, and writes go to the leader, whichever manager that is. On a worker they are
- * refused. Thread-safe. A node is a guest in its JVM: it installs no hooks, its threads are named
- * daemons, and {@link #close()} leaves nothing behind but its data directory.
+ * <p>On a manager, {@link #swarm()} reads the manager's own copy of the state, which always
+ * includes that manager's own writes, and forwards writes to the current leader. On a worker, the
+ * methods that need a manager throw an {@link UnavailableException}.
+ *
+ * <p>The node has exclusive use of its data directory, which holds its identity and, on a manager,
+ * the replicated log. This class is thread-safe. Methods that change the membership block the
+ * calling thread and run one at a time. The node installs no shutdown hooks, and its threads are
+ * named daemon threads. {@link #close()} leaves nothing behind except the data directory and any
+ * task's thread that ignores interrupts.
+ *
+ * <p>See {@code docs/cluster.md} and {@code docs/processes.md} in the manual.
  */
 public final class SwarmNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmNode.class);
@@ -100,15 +108,20 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Starts to describe a node.
+   * Returns a builder for a node that keeps its state in the given directory.
    *
-   * @param dataDirectory what it keeps; of this process alone while the node is open
+   * @param dataDirectory the data directory, which is created if necessary and is locked while the
+   *     node is open
+   * @return a new builder
    */
   public static SwarmNodeBuilder builder(Path dataDirectory) {
     return new SwarmNodeBuilder(dataDirectory);
   }
 
-  /** Forms a cluster with the listed members from now on. */
+  /**
+   * Starts forming a cluster with the listed members in the background, or resumes the cluster that
+   * they have already formed.
+   */
   void form(
       MemberList members, List<String> secrets, @Nullable ClusterId required, boolean recovered) {
     ClusterMember cluster = new ClusterMember(this, told, directory, members, secrets, required);
@@ -116,7 +129,10 @@ public final class SwarmNode implements AutoCloseable {
     cluster.start(recovered);
   }
 
-  /** Resumes as the member that the data directory says this node is, if any. */
+  /**
+   * Restarts the membership that is stored in the data directory. Does nothing if there is no
+   * stored membership, or if the manager is locked.
+   */
   synchronized void resume() {
     if (closed || directory.memory() == null) {
       return;
@@ -141,7 +157,9 @@ public final class SwarmNode implements AutoCloseable {
           if (group != null) {
             resumed.manage(group);
           } else if (resumed.identity().role() == NodeRole.MANAGER) {
-            resumed.renewSoon(); // it was about to become a manager, and is told how again
+            // The node stopped while it was being promoted. Renewing its certificate repeats the
+            // promotion.
+            resumed.renewSoon();
           }
         });
     NodeIdentity identity = resumed.identity();
@@ -173,12 +191,15 @@ public final class SwarmNode implements AutoCloseable {
     membership.complete(null);
   }
 
-  /** The parts that run, also while a configured cluster is still forming. */
+  /**
+   * Returns the running components of this node, or null if it is not in a swarm. The components
+   * already exist while a configured cluster is still forming.
+   */
   @Nullable MemberNode member() {
     return member;
   }
 
-  /** Ends a membership without telling a manager, and empties the directory. */
+  /** Ends the membership without notifying a manager, and clears the data directory. */
   synchronized void discard() {
     if (!closed) {
       Closeables.quietly(member);
@@ -188,18 +209,24 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Whether this node is a member of a swarm; of a configured cluster, once that is formed. */
+  /**
+   * Returns whether this node is a member of a swarm. A node with a configured list of members
+   * counts as a member only after the cluster has formed.
+   *
+   * @return true if this node is a member
+   */
   public boolean isMember() {
     ClusterMember cluster = configured;
     return member != null && (cluster == null || cluster.isFormed());
   }
 
   /**
-   * Completes when this node is a member for the first time since its start. That does not need a
-   * quorum if it resumes from its data directory; {@link #troubles()} tells whether it has one.
+   * Returns a stage that completes when this node first becomes a member after its start. A node
+   * that resumes from its data directory is a member even without a quorum, so use {@link
+   * #troubles()} to check whether it has one. Actions that are attached to the stage may block.
    *
-   * @return fails with {@link UnavailableException} if the node is closed before; what is attached
-   *     to it may block
+   * @return a stage that fails with {@link UnavailableException} if the node is closed before it
+   *     becomes a member
    */
   public CompletionStage<@Nullable Void> whenMember() {
     ThreadFactory threads = time().newThreads("swarm-" + hostname() + "-results");
@@ -219,32 +246,40 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Who this node is in its swarm; empty if it is in none. */
+  /** {@return the node id, role and cluster id of this node, or empty if it is not in a swarm} */
   public Optional<NodeIdentity> identity() {
     MemberNode present = member;
     return present == null ? Optional.empty() : Optional.of(present.identity());
   }
 
   /**
-   * Begins a swarm with this node as its first manager.
+   * Creates a new swarm with this node as its first manager, using the builder's addresses and
+   * settings.
    *
-   * @throws ConflictException if it is a member of one
+   * @return the identity of this node in the new swarm
+   * @throws ConflictException if this node is already a member of a swarm, or has a configured list
+   *     of members
    */
   public NodeIdentity init() {
     return init(EntryOptions.DEFAULT, told.cluster());
   }
 
-  /** The settings with which {@link #init()} begins a swarm. */
+  /** {@return the settings with which {@link #init()} creates a swarm} */
   public ClusterSpec initialSettings() {
     return told.cluster();
   }
 
   /**
-   * Begins a swarm with this node as its first manager.
+   * Creates a new swarm with this node as its first manager, using the given addresses and
+   * settings.
    *
-   * @param options where it is found, and whether it takes tasks
-   * @param cluster the swarm's settings
-   * @throws ConflictException if it is a member of one
+   * @param options the addresses of this node, and whether it accepts tasks
+   * @param cluster the settings of the new swarm
+   * @return the identity of this node in the new swarm
+   * @throws ConflictException if this node is already a member of a swarm, or has a configured list
+   *     of members
+   * @throws io.swarm4j.model.InvalidSpecException if the machine has several addresses and none was
+   *     chosen to be advertised
    */
   public NodeIdentity init(EntryOptions options, ClusterSpec cluster) {
     requireUnconfigured();
@@ -273,7 +308,10 @@ public final class SwarmNode implements AutoCloseable {
         });
   }
 
-  /** Begins to be a member; if that fails nothing of it is left. */
+  /**
+   * Saves the node's addresses and credentials, and starts it as a member. If that fails, the data
+   * directory is cleared so that no partial membership remains.
+   */
   private NodeIdentity enter(
       NodeSettings chosen,
       AddressSelection places,
@@ -299,34 +337,44 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Joins a swarm; the role is the token's.
+   * Joins a swarm in the role that the token grants, and blocks until this node has been admitted.
    *
-   * @param token a join token
-   * @param manager address of any manager, {@code HOST[:PORT]}
-   * @throws ConflictException if this node is a member of a swarm
-   * @throws io.swarm4j.model.PermissionDeniedException if the token is not, or no longer, valid, or
-   *     the manager is not of the token's swarm
-   * @throws UnavailableException if no manager can be reached, or this node is closed meanwhile
+   * @param token a join token of the swarm, as returned by {@link #joinToken}
+   * @param manager the address of any manager, as {@code HOST[:PORT]}; the default port is 2377
+   * @return the identity of this node in the swarm
+   * @throws ConflictException if this node is already a member of a swarm, or has a configured list
+   *     of members
+   * @throws io.swarm4j.model.PermissionDeniedException if the token is not valid or has expired, or
+   *     if the manager belongs to a different swarm
+   * @throws UnavailableException if no manager is reachable, or if this node is closed during the
+   *     call
    */
   public NodeIdentity join(String token, String manager) {
     return join(token, manager, null);
   }
 
   /**
-   * Joins a swarm in a role, and is refused if the token is one for the other role.
+   * Joins a swarm, and fails if the token does not grant the expected role. See {@link
+   * #join(String, String)} for the other possible failures.
    *
-   * @see #join(String, String)
+   * @param token a join token of the swarm, as returned by {@link #joinToken}
+   * @param manager the address of any manager, as {@code HOST[:PORT]}; the default port is 2377
+   * @param role the expected role, or null to accept the role that the token grants
+   * @return the identity of this node in the swarm
    */
   public NodeIdentity join(String token, String manager, @Nullable NodeRole role) {
     return join(token, manager, role, EntryOptions.DEFAULT);
   }
 
   /**
-   * Joins a swarm with further options.
+   * Joins a swarm with specific addresses and an initial availability. See {@link #join(String,
+   * String)} for the possible failures.
    *
-   * @param role null for the token's
-   * @param options where this node is found, and whether it takes tasks
-   * @see #join(String, String)
+   * @param token a join token of the swarm, as returned by {@link #joinToken}
+   * @param manager the address of any manager, as {@code HOST[:PORT]}; the default port is 2377
+   * @param role the expected role, or null to accept the role that the token grants
+   * @param options the addresses of this node, and whether it accepts tasks
+   * @return the identity of this node in the swarm
    */
   public NodeIdentity join(
       String token, String manager, @Nullable NodeRole role, EntryOptions options) {
@@ -334,11 +382,15 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Joins a swarm of which several managers are known: one that is unreachable is passed over. It
-   * is admitted once, whichever of them answers.
+   * Joins a swarm through any of several managers, and skips managers that are unreachable. The
+   * node is admitted only once, whichever manager responds. See {@link #join(String, String)} for
+   * the possible failures.
    *
-   * @param managers addresses of any managers, {@code HOST[:PORT]}
-   * @see #join(String, String, NodeRole, EntryOptions)
+   * @param token a join token of the swarm, as returned by {@link #joinToken}
+   * @param managers the addresses of managers, each as {@code HOST[:PORT]}
+   * @param role the expected role, or null to accept the role that the token grants
+   * @param options the addresses of this node, and whether it accepts tasks
+   * @return the identity of this node in the swarm
    */
   public synchronized NodeIdentity join(
       String token, List<String> managers, @Nullable NodeRole role, EntryOptions options) {
@@ -360,7 +412,7 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Takes the place that the leader of a configured cluster has given. */
+  /** Starts this node as a member after the leader of a configured cluster has admitted it. */
   synchronized void settle(AddressSelection named, Joining.Result admitted) {
     requireNoMember();
     try {
@@ -371,7 +423,10 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Becomes the member that the managers have admitted, or tells them that it does not come. */
+  /**
+   * Starts this node as a member after the managers have admitted it. If the start fails, the
+   * managers are notified so that they withdraw the admission.
+   */
   private NodeIdentity settle(NodeSettings chosen, AddressSelection places, Joining.Result joined) {
     Memory memory = new Memory(chosen.hostname(), joined.address(), joined.managers());
     OwnCredentials own = new OwnCredentials(directory, joined.credentials());
@@ -398,7 +453,10 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Lets {@link #close()} end calls that a thread waits for while it holds this node's lock. */
+  /**
+   * Registers the remote calls that a thread is about to wait for while it holds this node's lock,
+   * so that {@link #close()} can cancel them.
+   */
   private void waitFor(LeaderCalls calls) {
     awaited = calls;
     if (closing) {
@@ -423,15 +481,19 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Leaves the swarm: stops this node's tasks and forgets the membership.
+   * Leaves the swarm. This stops the node's tasks, notifies the managers, and deletes the
+   * membership from the data directory.
    *
-   * @param force whether a manager may leave, too: the last one takes the swarm with it
-   * @throws UnavailableException if this node is in no swarm, or is a manager and may not leave
+   * @param force whether to leave even if this node is a manager; if the last manager leaves, the
+   *     swarm's state is lost
+   * @throws UnavailableException if this node is not in a swarm, or if it is a manager and {@code
+   *     force} is false
+   * @throws ConflictException if this node has a configured list of members
    */
   public synchronized void leave(boolean force) {
     requireUnconfigured();
     if (force && member == null && (isLocked() || directory.memory() != null)) {
-      directory.clear(); // it does not run, and no manager can be told
+      directory.clear(); // The member is not running, so no manager can be notified.
       return;
     }
     MemberNode leaving = require();
@@ -480,7 +542,10 @@ public final class SwarmNode implements AutoCloseable {
     return present;
   }
 
-  /** Lets this manager, which was started as the only one of its swarm, give up the others. */
+  /**
+   * Removes all other managers from the swarm's state, after a recovery has started this node as
+   * the only manager.
+   */
   void takeOver() {
     Recovery.takeOver(Objects.requireNonNull(require().manager()), host(), settings);
   }
@@ -489,107 +554,153 @@ public final class SwarmNode implements AutoCloseable {
     return require().host();
   }
 
-  /** The token that admits any number of nodes of a role. It is a secret. */
+  /**
+   * Returns the token with which any number of nodes can join the swarm in a role. Keep the token
+   * secret.
+   *
+   * @param role the role that the token grants
+   * @return the join token
+   * @throws UnavailableException if this node is not a manager of a swarm
+   */
   public String joinToken(NodeRole role) {
     return security().joinToken(role);
   }
 
   /**
-   * Voids the token of a role and makes another one; nodes that have joined are not concerned.
+   * Replaces the join token of a role, so that the old token is no longer valid. Nodes that have
+   * already joined are not affected.
    *
-   * @param expires when the new one ends; null for never
+   * @param role the role that the token grants
+   * @param expires the time at which the new token expires, or null if it never expires
+   * @return the new join token
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String rotateJoinToken(NodeRole role, @Nullable Instant expires) {
     return security().issue(role, expires, false);
   }
 
   /**
-   * Makes a token that admits one node.
+   * Creates a join token with which only one node can join the swarm.
    *
-   * @param expires when it ends; null for never
+   * @param role the role that the token grants
+   * @param expires the time at which the token expires, or null if it never expires
+   * @return the new join token
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String singleUseJoinToken(NodeRole role, @Nullable Instant expires) {
     return security().issue(role, expires, true);
   }
 
-  /** The root certificate that nodes trust, PEM. */
+  /**
+   * {@return the root certificate that the nodes of the swarm trust, in PEM format}
+   *
+   * @throws UnavailableException if this node is not a manager of a swarm
+   */
   public String rootCertificate() {
     return security().root();
   }
 
-  /** Begins to change to a new root certificate; {@link #isRootChanging} tells when it is done. */
+  /**
+   * Starts rotating the swarm to a newly generated root certificate. The rotation continues in the
+   * background until {@link #isRootChanging} returns false.
+   *
+   * @throws UnavailableException if this node is not a manager of a swarm
+   */
   public void rotateRoot() {
     security().rotateRoot(CertificateAuthority.create(settings.time()));
   }
 
   /**
-   * Begins to change to a root certificate that the user brings along.
+   * Starts rotating the swarm to a root certificate that you supply. The rotation continues in the
+   * background until {@link #isRootChanging} returns false.
    *
-   * @param root the certificate, PEM
-   * @param key its private key, EC or RSA, in PEM without a passphrase
-   * @throws io.swarm4j.model.InvalidSpecException if they are unfit
+   * @param root the certificate in PEM format
+   * @param key the EC or RSA private key of the certificate, in PEM format and without a passphrase
+   * @throws io.swarm4j.model.InvalidSpecException if the certificate or key cannot be used, or if
+   *     the certificate is the current root
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public void rotateRoot(String root, String key) {
     security().rotateRoot(CertificateAuthority.of(root, key, settings.time()));
   }
 
   /**
-   * Replaces settings and secrets of the swarm: all of them, or nothing.
+   * Replaces the swarm's settings and selected secrets in one transaction, so that either all
+   * changes take effect or none does.
    *
-   * @param version of the swarm's record, as the caller has seen it
-   * @throws ConflictException if the record is another one by now, or managers are not locked and
-   *     have no key
-   * @throws io.swarm4j.model.InvalidSpecException if the swarm can not change to that root
+   * @param version the value of {@code swarm().view().cluster().meta().version()} that the caller
+   *     has read
+   * @param spec the new settings
+   * @param secrets selects the join tokens, unlock key and root certificate to replace
+   * @throws ConflictException if the cluster object has changed since the caller read it, or if a
+   *     new unlock key is requested although auto-lock is disabled
+   * @throws io.swarm4j.model.InvalidSpecException if the swarm cannot rotate to the given root
+   *     certificate
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public void update(long version, ClusterSpec spec, NewSecrets secrets) {
     security().update(version, spec, secrets);
   }
 
-  /** Whether a change of the root certificate is under way. */
+  /**
+   * {@return whether a rotation of the root certificate is in progress}
+   *
+   * @throws UnavailableException if this node is not a manager of a swarm
+   */
   public boolean isRootChanging() {
     return security().isRootChanging();
   }
 
   /**
-   * What a manager that is started again asks for, a secret; empty unless {@link
-   * ClusterSpec#autoLock}.
+   * Returns the key that is needed to {@linkplain #unlock unlock} a manager after a restart. Keep
+   * the key secret.
+   *
+   * @return the unlock key, or empty if {@link ClusterSpec#autoLock} is disabled
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public Optional<String> unlockKey() {
     return security().unlockKey();
   }
 
   /**
-   * Replaces the unlock key, and the data key with it.
+   * Replaces the unlock key, and also the data key that encrypts the managers' log.
    *
-   * @throws ConflictException if managers are not locked
+   * @return the new unlock key
+   * @throws ConflictException if {@link ClusterSpec#autoLock} is disabled
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String rotateUnlockKey() {
     return security().rotateUnlockKey();
   }
 
   /**
-   * Encrypts the managers' log with a new data key from now on. On the manager that leads.
+   * Replaces the data key, so that the managers encrypt their log with a new key from now on. Call
+   * this method on the leader.
    *
-   * @return completes once it is in force; fails with {@link UnavailableException} if another
-   *     manager leads
+   * @return a stage that completes when the new key is in use, or fails with {@link
+   *     UnavailableException} if this manager is not the leader
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public CompletionStage<Void> rotateDataKey() {
     host();
     return Objects.requireNonNull(require().manager()).rotateKeys();
   }
 
-  /** Whether this is a manager whose files can only be read with the unlock key. */
+  /**
+   * {@return whether this node is a manager that cannot read its files until it is {@linkplain
+   * #unlock unlocked}}
+   */
   public boolean isLocked() {
     return directory.isLocked();
   }
 
   /**
-   * Unlocks a locked manager.
+   * Unlocks a locked manager, which then resumes its membership.
    *
-   * @param key the swarm's unlock key, {@code SWMKEY-1-…}
-   * @throws ConflictException if it is not locked
-   * @throws io.swarm4j.store.seal.LockedException if it is another key
-   * @throws io.swarm4j.model.InvalidSpecException if it is no key at all
+   * @param key the swarm's unlock key, which begins with {@code SWMKEY-1-}
+   * @throws ConflictException if this node is not locked
+   * @throws io.swarm4j.store.seal.LockedException if the key is not the swarm's unlock key
+   * @throws io.swarm4j.model.InvalidSpecException if the key is malformed
    */
   public synchronized void unlock(String key) {
     if (!isLocked()) {
@@ -605,9 +716,14 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Writes this manager's copy of the state to a file, encrypted.
+   * Writes this manager's copy of the swarm's state to an encrypted backup file, while the node
+   * keeps running. See {@code docs/recovery.md} in the manual.
    *
-   * @return what {@link SwarmNodeBuilder#restore} will ask for, a secret
+   * @param file the file to write; an earlier backup at this path is replaced
+   * @return the newly generated key of the backup, which {@link SwarmNodeBuilder#restore} requires;
+   *     keep it secret
+   * @throws ConflictException if the file exists and is not a backup
+   * @throws UnavailableException if this node is not a manager of a swarm
    */
   public String backup(Path file) {
     host();
@@ -619,34 +735,44 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * The swarm, as this manager sees and changes it. A node with {@link
-   * SwarmNodeBuilder#members(List) members} has it from its start: until the cluster is formed,
-   * watches wait, and reads and writes fail after 20 s with what the node waits for.
+   * Returns the API through which this manager reads and changes the swarm.
    *
-   * @throws UnavailableException if this node is a worker, or in no swarm
+   * <p>A node with a configured list of {@link SwarmNodeBuilder#members(List) members} provides the
+   * API from its start. Until the cluster has formed, watches wait, and reads and writes fail after
+   * 20 seconds with a message that says what the node is waiting for.
+   *
+   * @return the API of the swarm
+   * @throws UnavailableException if this node has no configured list of members and is a worker, is
+   *     locked, or is not in a swarm
    */
-  @SuppressWarnings("deprecation") // deprecated for users only
+  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm swarm() {
     ClusterMember cluster = configured;
     return Swarm.on(cluster == null ? host() : cluster.host());
   }
 
   /**
-   * The swarm as far as this node knows it by itself: on a manager the same as {@link #swarm()}, on
-   * a worker its own tasks, with their logs and consoles, whether or not a manager is in reach. A
-   * worker changes nothing in the swarm. A manager that knows of no leader is like a worker here.
+   * Returns the API for the part of the swarm that this node knows without contacting a manager.
    *
-   * @throws UnavailableException if this node is in no swarm
+   * <p>On a worker, the API shows the node's own tasks, with their logs and consoles, whether or
+   * not a manager is reachable. It cannot change the swarm. On a manager, the result is equivalent
+   * to {@link #swarm()}, except that a manager that knows of no leader behaves like a worker.
+   *
+   * @return the API for this node's local view
+   * @throws UnavailableException if this node is not in a swarm
    */
-  @SuppressWarnings("deprecation") // deprecated for users only
+  @SuppressWarnings("deprecation") // Swarm.on is deprecated only for users of the library.
   public Swarm local() {
     return Swarm.on(require().local());
   }
 
   /**
-   * Has the swarm hold addresses for a container that this node's engine runs by itself.
+   * Reserves addresses on the swarm's networks for a standalone container, which this node's
+   * container engine runs outside of any service.
    *
-   * @deprecated only for other parts of this library
+   * @param guest the container and the networks that it joins
+   * @return the reserved addresses
+   * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
   public Guests.Place attach(Guests.Guest guest) {
@@ -654,9 +780,11 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Tells what the engine has called such a container.
+   * Reports the identity that the container engine has given to a standalone container for which
+   * {@link #attach} has reserved addresses.
    *
-   * @deprecated only for other parts of this library
+   * @param identity the identity of the container
+   * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
   public void identify(Guests.Identity identity) {
@@ -664,9 +792,10 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Gives the addresses of such a container back.
+   * Releases the addresses that {@link #attach} has reserved for a standalone container.
    *
-   * @deprecated only for other parts of this library
+   * @param guest the id of the internal service that holds the addresses
+   * @deprecated This method is intended only for other packages of this library.
    */
   @Deprecated(since = "0.4.0")
   public void detach(ServiceId guest) {
@@ -676,15 +805,20 @@ public final class SwarmNode implements AutoCloseable {
     }
   }
 
-  /** Where this node finds managers, {@code host:port}; empty in no swarm. */
+  /**
+   * {@return the addresses of the managers that this node knows, each as {@code host:port}, or an
+   * empty list if it is not in a swarm}
+   */
   public List<String> managers() {
     MemberNode present = member;
     return present == null ? List.of() : present.managers();
   }
 
   /**
-   * What keeps this node from doing its part in a swarm, such as that no manager leads; empty if
-   * nothing does.
+   * Returns the problems that prevent this node from taking part in a swarm, such as a missing
+   * leader. This method is suitable for health checks.
+   *
+   * @return a description of each problem, or an empty list if the node is healthy
    */
   public List<String> troubles() {
     MemberNode present = member;
@@ -699,7 +833,13 @@ public final class SwarmNode implements AutoCloseable {
     return found;
   }
 
-  /** Why this manager can continue only after a restart, such as a disk that was full. */
+  /**
+   * Returns the fatal error after which this manager must be restarted, such as a write that failed
+   * because the disk was full.
+   *
+   * @return the error message, or empty if there has been no such error or this node is not a
+   *     manager
+   */
   public Optional<String> failure() {
     MemberNode present = member;
     ManagerPart part = present == null ? null : present.manager();
@@ -708,43 +848,58 @@ public final class SwarmNode implements AutoCloseable {
         : part.manager().store().failure().map(Throwable::getMessage);
   }
 
-  /** The networks that this node's tasks are on, which a worker knows, too; none in no swarm. */
+  /**
+   * Returns the networks to which this node's tasks are attached, and the ingress network. This
+   * method also works on a worker.
+   *
+   * @return the networks, or an empty list if this node is not in a swarm
+   */
   public List<Network> networks() {
     MemberNode present = member;
     return present == null ? List.of() : present.networks();
   }
 
-  /** Where other nodes find this manager's node API, {@code host:port}. */
+  /**
+   * {@return the address at which other nodes reach this manager, for example to join, as {@code
+   * host:port}}
+   *
+   * @throws UnavailableException if this node is not a manager of a swarm
+   */
   public String address() {
     ManagerPart part = require().manager();
     if (part == null) {
-      host(); // says that this is a worker
+      host(); // This throws the exception that says that this node is a worker.
     }
     return Objects.requireNonNull(part).address().toString();
   }
 
-  /** The node's name. */
+  /** {@return the host name under which this node appears in the swarm} */
   public String hostname() {
     return settings.hostname();
   }
 
-  /** Source of the node's time and threads. */
+  /** {@return the node's source of time, threads and randomness} */
   public Time time() {
     return settings.time();
   }
 
-  /** The id of this node; fails if it is in no swarm. */
+  /**
+   * {@return the id of this node in its swarm}
+   *
+   * @throws UnavailableException if this node is not in a swarm
+   */
   public NodeId id() {
     return require().identity().node();
   }
 
   /**
-   * Has this node's tasks moved to other nodes, for a stop that loses no request. It gets tasks
-   * again when it is started once more. A node keeps its tasks if an operator has paused it, or no
-   * other node takes any.
+   * Moves this node's tasks to other nodes and waits for them to stop here, so that the node can be
+   * shut down without losing requests. The node accepts tasks again after its next start.
    *
-   * @param limit how long to wait for the tasks to end here
-   * @throws UnavailableException if this node is in no swarm, or reaches no manager that leads
+   * <p>The node keeps its tasks if an operator has paused it, or if no other node accepts tasks.
+   *
+   * @param limit how long to wait for the tasks on this node to stop
+   * @throws UnavailableException if this node is not in a swarm, or cannot reach the leader
    */
   public void drain(Duration limit) {
     Check.of("SwarmNode").duration(limit, "limit").orThrow();
@@ -752,9 +907,8 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * Stops this node's tasks and connections; it remains a member. A {@link #join} that is under way
-   * fails. With {@link SwarmNodeBuilder#failover}, its tasks and then its leadership go to other
-   * nodes first. Idempotent, bounded in time.
+   * Stops this node, and gives each task at most 15 seconds to stop. See {@link #close(Duration)}
+   * for the details.
    */
   @Override
   public void close() {
@@ -762,9 +916,15 @@ public final class SwarmNode implements AutoCloseable {
   }
 
   /**
-   * The same with a say in how long tasks may take to end.
+   * Stops this node's tasks and connections, with a limit on how long tasks may take to stop. The
+   * node remains a member of its swarm, and resumes when it is started again with the same data
+   * directory.
    *
-   * @param limit longest grace period of a task, whatever the services say
+   * <p>If a {@linkplain SwarmNodeBuilder#failover failover time} is set, the node first hands over
+   * its tasks, and then its leadership, to other nodes. A {@link #join} that is in progress fails.
+   * This method can be called more than once, and it takes a bounded time.
+   *
+   * @param limit the longest grace period for any task, even if its service specifies a longer one
    * @see io.swarm4j.Swarm#close(Duration)
    */
   public void close(Duration limit) {

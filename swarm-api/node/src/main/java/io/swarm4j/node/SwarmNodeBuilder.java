@@ -49,7 +49,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes a node before it starts, or one of a swarm that is to be recovered. Not thread-safe.
+ * Configures and starts a {@link SwarmNode}. A builder can also back up, restore and recover the
+ * data directory of a node that is not running.
+ *
+ * <p>This example starts one member of a cluster in which all three processes have the same
+ * configuration:
+ *
+ * <pre>{@code
+ * SwarmNode node =
+ *     SwarmNode.builder(Path.of("/var/lib/shop"))
+ *         .members(List.of("a:2377", "b:2377", "c:2377"))
+ *         .secret(System.getenv("CLUSTER_SECRET"))
+ *         .declare(Workers.builder().singleton("billing", lease -> lease.awaitEnd()).build())
+ *         .start();
+ * }</pre>
+ *
+ * <p>Without a list of members, the node waits for {@link SwarmNode#init()} or {@link
+ * SwarmNode#join(String, String)} after its first start. A builder is not thread-safe. See {@code
+ * docs/cluster.md} and {@code docs/recovery.md} in the manual.
  */
 public final class SwarmNodeBuilder {
   private static final Duration FAILOVER_OF_MEMBERS = Duration.ofSeconds(5);
@@ -86,15 +103,22 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Makes this node one of a cluster whose members all have this list and the same {@link #secret}.
-   * They start in any order, and form one swarm, of which each is a manager, once all have met. A
-   * member that has lost its data directory takes its old place again.
+   * Makes this node a member of a cluster that forms automatically from a fixed list of addresses.
+   * All members must have the same list and the same {@link #secret}.
    *
-   * <p>A member finds its own entry by itself. It {@linkplain #listen listens} on the port of the
-   * entries by default, and uses the next one as well.
+   * <p>The members can start in any order. When all of them have contacted each other, they form
+   * one swarm in which each member is a manager. A member that has lost its data directory
+   * automatically rejoins in its former position.
    *
-   * @param addresses {@code HOST[:PORT]} of each member, this one included: 1, or 3 or more
-   * @throws io.swarm4j.model.InvalidSpecException if there are two, or one is there twice
+   * <p>Each member finds its own entry in the list. By default it {@linkplain #listen listens} on
+   * the port that the entries have, and it also uses the next two ports. Members on the same
+   * machine therefore need ports that are at least 3 apart.
+   *
+   * @param addresses the address of every member, including this one, as {@code HOST[:PORT]}; the
+   *     default port is 2377
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the list is empty or has exactly two members,
+   *     or if an address is malformed or occurs twice
    */
   public SwarmNodeBuilder members(List<String> addresses) {
     members = MemberLists.of(addresses);
@@ -102,12 +126,15 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * The same for members that a DNS name resolves to, such as that of a headless service of
-   * Kubernetes or of a compose service. Their addresses may change.
+   * Makes this node a member of a cluster that forms automatically from the addresses of a DNS
+   * name. The name can be that of a headless Kubernetes service or of a compose service, and its
+   * addresses may change. In all other respects, this method behaves like {@link #members(List)}.
    *
-   * @param dnsName {@code NAME[:PORT]}
-   * @param expected how many members the cluster has: 1, or 3 or more
-   * @see #members(List)
+   * @param dnsName the name that resolves to all members, as {@code NAME[:PORT]}; the default port
+   *     is 2377
+   * @param expected the number of members, which must be 1 or at least 3
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or the number is invalid
    */
   public SwarmNodeBuilder members(String dnsName, int expected) {
     members = MemberLists.named(dnsName, expected);
@@ -115,13 +142,18 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * The secret by which {@link #members(List) members} know each other. It is never sent, stored or
-   * logged. Two members need one secret in common, so you can change it in two rolling restarts:
-   * first to {@code secret(next, former)}, then to {@code secret(next)}.
+   * Sets the shared secret with which the {@link #members(List) members} authenticate each other. A
+   * secret is required if members are configured. It is never transmitted, stored or logged.
    *
-   * @param secret random text of at least 16 characters
-   * @param alsoAccepted up to three more
-   * @throws io.swarm4j.model.InvalidSpecException if one is too short
+   * <p>Two members need to have only one secret in common, so you can change the secret with two
+   * rolling restarts. First restart with {@code secret(next, former)}, and then with {@code
+   * secret(next)}.
+   *
+   * @param secret a random text of at least 16 characters
+   * @param alsoAccepted up to three additional secrets that are accepted as well
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if a secret is too short or is an unresolved
+   *     placeholder, or if there are more than four secrets
    */
   public SwarmNodeBuilder secret(String secret, String... alsoAccepted) {
     Check.of("SwarmNode").present(secret, "secret").orThrow();
@@ -131,12 +163,17 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * The id of the cluster that the {@link #members(List) members} have formed, as their log and
-   * {@code docker info} show it. With it, a member never founds a swarm and takes part in no other:
-   * members that are all empty wait, also behind a DNS name that no longer leads to the cluster.
-   * Leave it out for the first start.
+   * Pins this member to the cluster that the {@link #members(List) members} have already formed.
+   * Omit the id for the first start, and then copy it from a member's log or from {@code docker
+   * info}.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if it is no id
+   * <p>With an id, a member never creates a swarm and never takes part in a different one. If all
+   * members have empty data directories, for example because a DNS name no longer leads to the
+   * running cluster, they wait instead of forming a second swarm.
+   *
+   * @param id the id of the cluster
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the id is malformed
    */
   public SwarmNodeBuilder clusterId(String id) {
     Check.of("SwarmNode").present(id, "clusterId").orThrow();
@@ -144,17 +181,31 @@ public final class SwarmNodeBuilder {
     return this;
   }
 
-  /** The node's name; by default the machine's. */
+  /**
+   * Sets the host name under which the node appears in the swarm. The default is the machine's host
+   * name, with a suffix if the configured members can share a machine.
+   *
+   * @param name up to 253 letters, digits, dots, hyphens and underscores
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the name is invalid
+   */
   public SwarmNodeBuilder hostname(String name) {
     hostname = HostNames.require(name);
     return this;
   }
 
   /**
-   * Where a manager listens for other nodes; by default {@code 0.0.0.0:2377}; port 0: any.
+   * Sets the address on which a manager listens for other nodes. The default is {@code
+   * 0.0.0.0:2377} or, with configured {@link #members(List) members}, {@code 0.0.0.0} with the
+   * members' port.
    *
-   * <p>A member remembers its addresses. This one and the other two replace them at a start if they
-   * differ from what the builder was told before.
+   * <p>A member remembers its addresses across restarts. The listen, {@linkplain #advertise
+   * advertised} and {@linkplain #dataAddress data} addresses of the builder replace the remembered
+   * ones only if they differ from what the builder was given before.
+   *
+   * @param address the address as {@code HOST[:PORT]}, where port 0 selects any free port
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the address is malformed
    */
   public SwarmNodeBuilder listen(String address) {
     listen = HostPort.parse(address);
@@ -162,9 +213,13 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Where other nodes find this one, if not where it listens: an address, which may be translated
-   * one to one, a name, or a network interface. By default the node chooses an address of its host,
-   * and keeps it for as long as the host has it.
+   * Sets the address at which other nodes reach this node, if that differs from the listen address.
+   * By default, the node chooses an address of its host and keeps it for as long as the host has
+   * that address.
+   *
+   * @param address an IP address (which may be translated by one-to-one NAT), a host name, or the
+   *     name of a network interface
+   * @return this builder
    */
   public SwarmNodeBuilder advertise(String address) {
     advertise = address;
@@ -172,8 +227,12 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * The address or network interface to which other nodes send the traffic of tasks, if not the
-   * advertised one. Also that of its tasks and published ports, if the swarm gives out none.
+   * Sets the address to which other nodes send the traffic for this node's tasks. The default is
+   * the advertised address. If the swarm allocates no addresses, the node's tasks and published
+   * ports also use this address.
+   *
+   * @param address an IP address or the name of a network interface
+   * @return this builder
    */
   public SwarmNodeBuilder dataAddress(String address) {
     dataAddress = address;
@@ -181,10 +240,13 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Where a member looks for managers when those that it remembers do not answer, as after they
-   * have moved.
+   * Sets additional addresses at which the node looks for managers if the managers that it
+   * remembers do not respond, for example because they have moved. By default there are none.
    *
-   * @param addresses {@code HOST[:PORT]}; names are looked up for each connection
+   * @param addresses the addresses as {@code HOST[:PORT]}; host names are resolved again for each
+   *     connection
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if an address is malformed
    */
   public SwarmNodeBuilder managers(List<String> addresses) {
     managers = addresses.stream().map(each -> HostPort.parse(each).toString()).toList();
@@ -192,11 +254,12 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Where other nodes find this one, as far as this builder was told: the address that a data plane
-   * of the runtime needs.
+   * Returns the host that the node would advertise to other nodes with the builder's current
+   * settings. A runtime that supplies its own data plane needs this address before the node starts.
    *
+   * @return the advertised host, without a port
    * @throws io.swarm4j.model.InvalidSpecException if the machine has several addresses and none was
-   *     named
+   *     chosen
    */
   public String advertisedHost() {
     NodeSettings told = settings();
@@ -204,15 +267,26 @@ public final class SwarmNodeBuilder {
     return Advertised.address(told.with(places.inUse(), cluster), 0).host();
   }
 
-  /** What runs the tasks; by default in-JVM code. */
+  /**
+   * Sets the runtime that runs this node's tasks, for example as containers or processes. By
+   * default, tasks run the Java code that was registered with {@link #images}.
+   *
+   * @param factory creates the runtime
+   * @return this builder
+   */
   public SwarmNodeBuilder runtime(RuntimeFactory factory) {
     runtime = factory;
     return this;
   }
 
   /**
-   * Closes a port to restricted services of the whole swarm, because this process listens on it, as
-   * with an Engine API. Those of the node itself are closed anyway.
+   * Reserves a port on which this process listens, such as that of an Engine API. No service that
+   * is subject to the {@linkplain Admission#restricted restricted profile} may then publish that
+   * port anywhere in the swarm. The node's own ports are reserved automatically.
+   *
+   * @param port the port to reserve
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the port is not within 0 to 65535
    */
   public SwarmNodeBuilder reservePort(int port) {
     Check.of("SwarmNode")
@@ -222,63 +296,120 @@ public final class SwarmNodeBuilder {
     return this;
   }
 
-  /** One more runtime; see {@link io.swarm4j.Swarm.Builder#addRuntime}. */
+  /**
+   * Adds a runtime to this node, in addition to its Java images or the runtime that {@link
+   * #runtime} has set. {@link io.swarm4j.Swarm.Builder#addRuntime} describes how a task's runtime
+   * is chosen.
+   *
+   * @param factory creates the additional runtime
+   * @return this builder
+   */
   public SwarmNodeBuilder addRuntime(RuntimeFactory factory) {
     addedRuntimes.add(Objects.requireNonNull(factory, "factory"));
     return this;
   }
 
-  /** Registers a program under an image name. Needs the artifact {@code swarm-programs}. */
+  /**
+   * Registers a program as an image, so that each task of the image runs as a separate process.
+   * This requires the artifact {@code swarm-programs}.
+   *
+   * @param image the image name that service specs refer to, such as {@code shop/orders:1}
+   * @param program the program that each task runs
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already registered
+   *     for another program
+   */
   public SwarmNodeBuilder image(String image, Program program) {
     programs.add(image, program);
     return this;
   }
 
   /**
-   * Has the {@link io.swarm4j.StandIn}s on the class path run the images of a stack for which
-   * nothing else is registered. Needs the artifact {@code swarm-programs}.
+   * Uses locally installed programs as substitutes for the images of a stack. For each image of the
+   * stack that is not otherwise registered, the {@link io.swarm4j.StandIn} providers on the class
+   * path are asked for a program. This requires the artifact {@code swarm-programs}.
+   *
+   * @param stack the stack whose images need substitutes; this method does not deploy it
+   * @return this builder
    */
   public SwarmNodeBuilder standIns(Stack stack) {
     programs.addStandIns(stack);
     return this;
   }
 
-  /** Declares workers, which the swarm shares out among the nodes that declare them. */
+  /**
+   * Declares singleton, sharded, scheduled and on-request workers on this node. The swarm
+   * distributes each worker among the nodes that declare it.
+   *
+   * @param workers the workers
+   * @return this builder
+   */
   public SwarmNodeBuilder declare(Workers workers) {
     return workers.specs().isEmpty() ? this : addRuntime(workers);
   }
 
-  /** The images of the in-JVM runtime. */
+  /**
+   * Sets the Java images that this node's default runtime can run in this JVM. By default there are
+   * none.
+   *
+   * @param registered the images, which replace any that were set before
+   * @return this builder
+   */
   public SwarmNodeBuilder images(JvmImages registered) {
     images = registered;
     return this;
   }
 
-  /** Labels of this node's engine, {@code engine.labels.*}. */
+  /**
+   * Sets the engine labels of this node, which placement constraints refer to as {@code
+   * engine.labels.*}. By default there are none.
+   *
+   * @param labels the labels, which replace any that were set before
+   * @return this builder
+   */
   public SwarmNodeBuilder engineLabels(Map<String, String> labels) {
     engineLabels = Map.copyOf(labels);
     return this;
   }
 
-  /** The settings with which {@link SwarmNode#init()} begins a swarm. */
+  /**
+   * Sets the settings with which this node creates a new swarm. The default is {@link
+   * ClusterSpec#DEFAULT}, which has Docker's defaults.
+   *
+   * @param settings the settings of a new swarm
+   * @return this builder
+   */
   public SwarmNodeBuilder cluster(ClusterSpec settings) {
     cluster = settings;
     return this;
   }
 
-  /** How tasks are placed while this node leads. */
+  /**
+   * Sets the strategy, and any custom filters and scorers, that the scheduler uses while this node
+   * is the leader. By default, tasks are spread over the nodes.
+   *
+   * @param options the placement options
+   * @return this builder
+   */
   public SwarmNodeBuilder placement(PlacementOptions options) {
     placement = options;
     return this;
   }
 
   /**
-   * How long this manager hears nothing of the leader before it stands for election, at least; by
-   * default 1 s, or a twelfth of {@link #failover}. Give all managers the same, well above their
-   * longest pause and the round trip between them. A leader whose process ends is replaced at once,
-   * whatever this is.
+   * Sets the minimum time without contact to the leader after which this manager starts an
+   * election. The default is one second or, if a {@link #failover} time is set, one twelfth of that
+   * time.
    *
-   * @throws io.swarm4j.model.InvalidSpecException unless it is between 100 ms and 1 min
+   * <p>Give all managers the same value, and choose it well above their longest process pause and
+   * the round-trip time between them. A leader whose process exits is replaced immediately,
+   * regardless of this timeout.
+   *
+   * @param timeout the election timeout; {@link #start} rejects a value that is longer than the
+   *     failover time allows
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the timeout is not between 100 milliseconds
+   *     and one minute
    */
   public SwarmNodeBuilder electionTimeout(Duration timeout) {
     Check.of("SwarmNode")
@@ -294,16 +425,22 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * The time within which the tasks of a node that dies run elsewhere, fenced ones and those of the
-   * leader too. Heartbeats, leases and the election timeout follow from it; by default they are
-   * Docker's. With it, {@link SwarmNode#close()} hands tasks and leadership over, and a node that
-   * returns gets its share of the tasks again.
+   * Sets the time within which the tasks of a failed node are running on other nodes. This includes
+   * fenced tasks and the tasks of the leader's node. The heartbeat period, the lease duration and
+   * the election timeout are derived from this time.
    *
-   * <p>For {@link #members(List) members} the default is 5 s. Give all managers the same value.
-   * While they differ, they log a warning and the swarm uses the longest.
+   * <p>The default is 5 seconds for a node with configured {@link #members(List) members}, and
+   * Docker's timing otherwise. Give all managers the same value. While their values differ, they
+   * log a warning and the swarm uses the longest one.
    *
-   * @param time null for Docker's timing
-   * @throws io.swarm4j.model.InvalidSpecException unless it is between 2 s and 10 min
+   * <p>With a failover time, {@link SwarmNode#close()} also hands over the node's tasks and
+   * leadership, and a node that returns receives its share of the tasks again. See {@code
+   * docs/failover.md} in the manual.
+   *
+   * @param time the failover time, or null for Docker's timing
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the time is not between 2 seconds and 10
+   *     minutes
    * @see ClusterSpec#failover
    */
   public SwarmNodeBuilder failover(@Nullable Duration time) {
@@ -341,21 +478,37 @@ public final class SwarmNodeBuilder {
     return chosen;
   }
 
-  /** Whether ingress ports are open on 127.0.0.1, too, while this node leads. */
+  /**
+   * Sets whether ports that are published in ingress mode are also opened on 127.0.0.1 while this
+   * node is the leader. The default is false.
+   *
+   * @param publish whether to open the ports on 127.0.0.1
+   * @return this builder
+   */
   public SwarmNodeBuilder publishOnLocalhost(boolean publish) {
     publishOnLocalhost = publish;
     return this;
   }
 
-  /** Who signs certificates where the swarm's state does not hold the root's key. */
+  /**
+   * Sets an external certificate authority, which signs the certificates of nodes if the swarm's
+   * state does not contain the root certificate's private key. By default there is none.
+   *
+   * @param issuer the external authority
+   * @return this builder
+   */
   public SwarmNodeBuilder externalAuthority(CertificateIssuer issuer) {
     externalAuthority = issuer;
     return this;
   }
 
   /**
-   * The swarm's unlock key, for a manager that is locked; {@link SwarmNode#unlock} takes it later,
-   * too.
+   * Sets the key with which a locked manager is unlocked at its start. Without the key, a locked
+   * manager waits for {@link SwarmNode#unlock}.
+   *
+   * @param key the swarm's unlock key, which begins with {@code SWMKEY-1-}
+   * @return this builder
+   * @throws io.swarm4j.model.InvalidSpecException if the key is malformed
    */
   public SwarmNodeBuilder unlockKey(String key) {
     unlockKey = UnlockKey.parse(key);
@@ -363,33 +516,57 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Adds a link to the chain that every request passes, such as {@link Admission#restricted}. A
-   * request passes the links of the manager that takes it, and then those of the leader. Give the
-   * same links to every node that may become a manager.
+   * Adds an admission hook, such as {@link Admission#restricted}, which may change or reject every
+   * request. By default there are no hooks.
+   *
+   * <p>A request passes the hooks of the manager that receives it, and then the hooks of the
+   * leader. Give the same hooks to every node that may become a manager.
+   *
+   * @param link the hook, which runs after the hooks that were added before
+   * @return this builder
    */
   public SwarmNodeBuilder admission(Admission link) {
     admission.add(Objects.requireNonNull(link, "link"));
     return this;
   }
 
-  /** Who may run commands in tasks; by default everybody. */
+  /**
+   * Sets the policy that decides who may run commands in tasks and attach to tasks. By default,
+   * every caller may do so.
+   *
+   * @param policy the access policy
+   * @return this builder
+   */
   public SwarmNodeBuilder access(AccessPolicy policy) {
     access = policy;
     return this;
   }
 
-  /** Time and threads; by default those of the machine. Virtual time cannot drive sockets. */
+  /**
+   * Sets the node's source of time, threads and randomness. The default is real time. Virtual time
+   * does not work here, because a node uses real sockets.
+   *
+   * @param source the source of time
+   * @return this builder
+   */
   public SwarmNodeBuilder time(Time source) {
     time = source;
     return this;
   }
 
   /**
-   * Opens the data directory and resumes from what it holds; a node that is no member waits for
-   * {@link SwarmNode#init()} or {@link SwarmNode#join}. With {@link #members(List) members} it does
-   * not wait for the others, and forms their cluster in the background.
+   * Starts the node, and resumes the membership that is stored in its data directory, if there is
+   * one.
    *
-   * @throws SwarmException if the directory cannot be used, or what it holds is damaged
+   * <p>A node that is not a member waits for {@link SwarmNode#init()} or {@link
+   * SwarmNode#join(String, String)}. With configured {@link #members(List) members}, this method
+   * does not wait for the other members, and the cluster forms in the background. Use {@link
+   * SwarmNode#whenMember()} to wait for that.
+   *
+   * @return the running node, which the caller must close
+   * @throws io.swarm4j.model.InvalidSpecException if the settings are inconsistent, for example if
+   *     members are configured without a secret
+   * @throws SwarmException if the data directory cannot be used or its content is damaged
    */
   public SwarmNode start() {
     return start(false);
@@ -474,19 +651,25 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * What would become of the swarm if this manager went on without the others, whose majority is
-   * lost. Changes nothing; the node must not run.
+   * Predicts what would become of the swarm if this manager continued alone, after the majority of
+   * the managers has been lost. This method changes nothing. The node must not be running.
+   *
+   * @return the plan, which you can inspect and then pass to {@link #forceNewCluster}
+   * @throws io.swarm4j.model.NotFoundException if the data directory does not belong to a manager
+   * @throws SwarmException if the data directory is in use or its content is damaged
    */
   public RecoveryPlan planRecovery() {
     return recovery().plan();
   }
 
   /**
-   * Starts this manager as the only one of its swarm. The others are fenced: none of them takes
-   * part again unless it joins anew with an empty directory.
+   * Starts this manager as the only manager of its swarm, to recover from the loss of a quorum. The
+   * other managers are excluded permanently. They can take part again only by joining with an empty
+   * data directory.
    *
-   * @param plan what was looked at
-   * @throws ConflictException if the directory has changed since
+   * @param plan the result of {@link #planRecovery}
+   * @return the running node, which the caller must close
+   * @throws ConflictException if the data directory has changed since the plan was created
    */
   public SwarmNode forceNewCluster(RecoveryPlan plan) {
     recovery().forceNewCluster(plan);
@@ -494,19 +677,29 @@ public final class SwarmNodeBuilder {
   }
 
   /**
-   * Writes the state of a manager that does not run to a file, encrypted.
+   * Writes the state of a manager that is not running to an encrypted backup file. To back up a
+   * running manager, use {@link SwarmNode#backup}.
    *
-   * @return what {@link #restore} will ask for, a secret
+   * @param file the file to write; an earlier backup at this path is replaced
+   * @return the newly generated key of the backup, which {@link #restore} requires; keep it secret
+   * @throws io.swarm4j.model.NotFoundException if the data directory does not belong to a manager
+   * @throws ConflictException if the file exists and is not a backup
    */
   public String backup(Path file) {
     return recovery().backup(file);
   }
 
   /**
-   * Starts a node in an empty directory as the first manager of the swarm in a backup. Its former
-   * managers are given up; its workers are let in again.
+   * Restores a swarm from a backup into an empty data directory, and starts this node as its only
+   * manager. The swarm's former managers are removed, while its workers can connect again.
    *
-   * @param key what {@code backup} returned
+   * @param file the backup file
+   * @param key the key that was returned when the backup was written
+   * @return the running node, which the caller must close
+   * @throws io.swarm4j.model.NotFoundException if the file does not exist
+   * @throws ConflictException if the data directory already holds a node, or if the backup is that
+   *     of an embedded swarm
+   * @throws SwarmException if the backup is damaged or the key is wrong
    */
   public SwarmNode restore(Path file, String key) {
     recovery().restore(file, key);

@@ -1,6 +1,7 @@
 /**
- * Nodes as processes: how they join a swarm over the network, prove who they are, and talk to their
- * managers.
+ * Runs a process as a node of a swarm that spans several processes or machines. Such nodes join the
+ * swarm over the network, authenticate each other with certificates, and communicate with the
+ * managers over TLS.
  *
  * <p>Start with {@link io.swarm4j.node.SwarmNode}.
  */

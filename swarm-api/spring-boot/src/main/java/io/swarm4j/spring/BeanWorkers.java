@@ -32,17 +32,22 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils.MethodFilter;
 
 /**
- * Declares the annotated methods of beans as workers, and runs them only while the beans are ready.
+ * Declares the annotated methods of Spring beans as workers, and lets them run only while the beans
+ * are ready.
  *
- * <p>The methods are found by the beans' types, before any of them is made: so a bean with workers
- * may use the swarm, and a member never appears without its declarations.
+ * <p>The methods are found from the types of the beans, before any bean is created. A bean with
+ * workers can therefore inject the swarm, and a cluster member never joins without its
+ * declarations.
  */
 @Configuration(proxyBeanMethods = false)
 @Lazy(false)
 final class BeanWorkers
     implements SmartInitializingSingleton, SmartLifecycle, ApplicationListener<ContextClosedEvent> {
 
-  /** Before the web server at the start, after it at the end; the reverse for connection pools. */
+  /**
+   * The lifecycle phase, chosen so that workers start before the web server and stop after it, but
+   * start after connection pools and stop before them.
+   */
   private static final int PHASE = DEFAULT_PHASE - 4096;
 
   private final ConfigurableApplicationContext context;
@@ -63,7 +68,8 @@ final class BeanWorkers
   Workers annotatedWorkers(ObjectProvider<Consumer<Workers.Builder>> customizers) {
     Workers.Builder builder = Workers.builder();
     String version = context.getEnvironment().getProperty("spring.application.version", "");
-    if (version.contains(".") && Declaration.isVersion(version)) { // a commit's id has no order
+    // Requiring a dot excludes commit ids, which cannot be ordered.
+    if (version.contains(".") && Declaration.isVersion(version)) {
       builder.version(version);
     }
     List<WorkerMethod> methods = methods();
@@ -99,11 +105,16 @@ final class BeanWorkers
     try {
       return List.copyOf(MethodIntrospector.selectMethods(type, filter));
     } catch (IllegalStateException | LinkageError unresolvable) {
-      return List.of(); // a library's bean whose methods name an optional dependency
+      // The bean belongs to a library, and its methods refer to a missing optional dependency.
+      return List.of();
     }
   }
 
-  /** No annotation is left without effect, now that the beans' own classes are known. */
+  /**
+   * Checks the properties, and fails the start if a worker annotation would have no effect. This
+   * check runs now because the actual classes of the beans are known only after they have been
+   * created.
+   */
   @Override
   public void afterSingletonsInstantiated() {
     PropertyCheck properties = new PropertyCheck(context.getEnvironment());
@@ -113,7 +124,8 @@ final class BeanWorkers
     properties.warn();
     List<WorkerMethod> methods = methods();
     if (!methods.isEmpty()) {
-      beans.getBeansOfType(Swarm.class); // also where beans are lazy
+      // This starts the swarm even if beans are initialized lazily.
+      beans.getBeansOfType(Swarm.class);
     }
     List<WorkerMethod> known = declared;
     for (WorkerMethod method : methods) {
@@ -128,7 +140,7 @@ final class BeanWorkers
     }
   }
 
-  /** Whether the application's beans have become ready. */
+  /** Returns whether the application context has started, so that its beans are ready. */
   boolean hasStarted() {
     return started.getCount() == 0;
   }
@@ -137,7 +149,8 @@ final class BeanWorkers
   public void start() {
     running = true;
     if (!hasStarted() && beans instanceof DefaultSingletonBeanRegistry singletons) {
-      // A start that fails from now on destroys the beans without an event, the last one first.
+      // If the start fails after this point, Spring publishes no close event and destroys the beans
+      // in reverse order. Registering this callback last therefore stops the workers first.
       singletons.registerDisposableBean(getClass().getName() + ".workers", this::endWorkers);
     }
     started.countDown();
@@ -146,12 +159,16 @@ final class BeanWorkers
   @Override
   public void onApplicationEvent(ContextClosedEvent event) {
     closing |= event.getApplicationContext() == context;
-    if (closing && !running) { // stopped or paused before, and therefore not stopped again
+    // The context was already stopped or paused, so Spring will not call stop() again.
+    if (closing && !running) {
       endWorkers();
     }
   }
 
-  /** Workers end before any bean is destroyed. A context that only pauses keeps its swarm. */
+  /**
+   * Stops the workers if the context is closing, so that they end before any bean is destroyed. A
+   * context that is only stopped or paused keeps its swarm running.
+   */
   @Override
   public void stop() {
     running = false;
@@ -169,19 +186,28 @@ final class BeanWorkers
     }
   }
 
-  /** Whether the application has a bean that is a member of a cluster. */
+  /**
+   * Checks whether the application has a {@code SwarmNode} bean, which makes it a member of a
+   * cluster.
+   */
   static boolean hasMember(ListableBeanFactory beans) {
     return ClassUtils.isPresent("io.swarm4j.node.SwarmNode", BeanWorkers.class.getClassLoader())
         && Members.exist(beans);
   }
 
-  /** Whether the application has declared any, by annotations or by beans. */
+  /**
+   * Checks whether the application has declared any workers, through annotations or through {@link
+   * Workers} beans.
+   */
   boolean hasWorkers() {
     return declared != null
         && beans.getBeanProvider(Workers.class).stream().anyMatch(all -> !all.specs().isEmpty());
   }
 
-  /** Loaded only where the optional artifact is. */
+  /**
+   * Isolates the references to {@code SwarmNode}, so that the class is loaded only if the optional
+   * artifact {@code swarm-node} is present.
+   */
   private static final class Members {
     static boolean exist(ListableBeanFactory beans) {
       return beans.getBeanNamesForType(SwarmNode.class, true, false).length > 0;

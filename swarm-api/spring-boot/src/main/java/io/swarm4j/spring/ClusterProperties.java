@@ -14,8 +14,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
 /**
- * Settings below {@code swarm4j.cluster}; {@code spring-configuration-metadata.json} describes
- * them. {@link PropertyCheck} finds the unknown ones.
+ * The Spring properties under {@code swarm4j.cluster}. Each property is documented in {@code
+ * spring-configuration-metadata.json}, and {@link PropertyCheck} detects unknown properties.
  */
 @ConfigurationProperties(ClusterProperties.PREFIX)
 record ClusterProperties(
@@ -31,7 +31,10 @@ record ClusterProperties(
     @Nullable Duration failover) {
   static final String PREFIX = "swarm4j.cluster";
 
-  /** An empty text, as from {@code ${NAME:}}, is left out. */
+  /**
+   * Treats blank values as absent, because a placeholder with an empty default, such as <code>
+   * ${NAME:}</code>, produces them.
+   */
   ClusterProperties {
     members = members.stream().filter(StringUtils::hasText).toList();
     dnsName = given(dnsName);
@@ -47,7 +50,7 @@ record ClusterProperties(
     return StringUtils.hasText(text) ? text : null;
   }
 
-  /** Whether the application has any of them. */
+  /** Checks whether the application has any property under {@code swarm4j.cluster}. */
   static boolean arePresent(Environment environment) {
     ConfigurationPropertyName prefix = ConfigurationPropertyName.of(PREFIX);
     for (ConfigurationPropertySource source : ConfigurationPropertySources.get(environment)) {
@@ -59,9 +62,10 @@ record ClusterProperties(
   }
 
   /**
-   * Fails rather than leave each copy with a swarm of its own.
+   * Checks that the artifact {@code swarm-node} is on the class path. Without this check, each
+   * instance of the application would silently run its own separate swarm.
    *
-   * @throws IllegalStateException if the application lacks the classes of a member
+   * @throws IllegalStateException if the artifact is missing
    */
   static void requireNodeArtifact(@Nullable ClassLoader classes) {
     if (!ClassUtils.isPresent("io.swarm4j.node.SwarmNode", classes)) {
@@ -70,7 +74,7 @@ record ClusterProperties(
     }
   }
 
-  /** Without the secrets. */
+  /** Returns a description that omits the secrets. */
   @Override
   public String toString() {
     return PREFIX + " of " + (dnsName == null ? members : dnsName);

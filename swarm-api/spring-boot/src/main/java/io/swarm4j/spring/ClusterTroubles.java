@@ -2,10 +2,16 @@ package io.swarm4j.spring;
 
 import java.util.List;
 
-/** What the application's member of a cluster waits for, for classes that may lack its artifact. */
+/**
+ * Supplies the problems of the application's cluster member to the health indicators. They cannot
+ * refer to {@code SwarmNode} directly, because its artifact is optional.
+ */
 @FunctionalInterface
 interface ClusterTroubles {
-  /** Those of a swarm that is no cluster. */
+  /**
+   * Reports no problems. This is used when the application runs an embedded swarm instead of a
+   * cluster member.
+   */
   ClusterTroubles NONE = List::of;
 
   List<String> now();

@@ -7,8 +7,22 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a bean that has one run in the cluster for each due time. It may take a {@link
- * io.swarm4j.Call}.
+ * Marks a method of a Spring bean that runs on a schedule, once in the whole cluster for each due
+ * time.
+ *
+ * <pre>
+ * &#64;Component
+ * class Reports {
+ *   &#64;Cron(value = "0 30 2 * * *", zone = "Europe/Berlin")
+ *   void nightlyReport(Call call) {
+ *     System.out.println("report for " + call.due().orElseGet(Instant::now));
+ *   }
+ * }
+ * </pre>
+ *
+ * <p>The method must return {@code void}, and may have a {@link io.swarm4j.Call} parameter. Runs
+ * never overlap, and runs that were missed during an outage are executed afterwards. See {@code
+ * docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#scheduled(String, String, java.time.ZoneId,
  *     io.swarm4j.Workers.Code)
@@ -19,14 +33,26 @@ import java.lang.annotation.Target;
 public @interface Cron {
 
   /**
-   * Six fields as for {@code @Scheduled}, five as in {@code crontab}, or a placeholder. With {@code
-   * -} the worker is not declared.
+   * The schedule, with six fields as in Spring's {@code @Scheduled} or with five fields as in
+   * {@code crontab}. The value may be a property placeholder. The value {@code -} disables the
+   * worker.
+   *
+   * @return the cron expression
    */
   String value();
 
-  /** The time zone, or a placeholder. The default is not the machine's: members must agree. */
+  /**
+   * The time zone of the schedule, which may be a property placeholder. The default is UTC rather
+   * than the machine's zone, because all members of the cluster must use the same zone.
+   *
+   * @return the id of the time zone
+   */
   String zone() default "UTC";
 
-  /** The name of the worker and its service; by default that of the method. */
+  /**
+   * The name of the worker and of its job in the swarm.
+   *
+   * @return the name, or an empty string to use the name of the method
+   */
   String name() default "";
 }

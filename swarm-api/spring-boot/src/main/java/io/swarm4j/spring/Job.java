@@ -7,9 +7,26 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a bean that {@link io.swarm4j.Jobs#call} runs on some member of the cluster. Its
- * arguments, except a {@link io.swarm4j.Call}, are the parameters of the call, and it may return a
- * result. Spring's converters turn both from and into strings.
+ * Marks a method of a Spring bean that runs on some member of the cluster whenever {@link
+ * io.swarm4j.Jobs#call} is called with its name.
+ *
+ * <pre>
+ * &#64;Component
+ * class Greeter {
+ *   &#64;Job(parameters = "name")
+ *   String greet(String name) {
+ *     return "hello " + name;
+ *   }
+ *
+ *   String greetAnn(Swarm swarm) {
+ *     return swarm.jobs().call("greet", Map.of("name", "Ann"), Duration.ofSeconds(30));
+ *   }
+ * }
+ * </pre>
+ *
+ * <p>The method's arguments receive the parameters of the call, except for an optional argument of
+ * type {@link io.swarm4j.Call}. The method may return a result. Spring's converters convert the
+ * arguments from strings, and the result to a string. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#job
  */
@@ -18,9 +35,18 @@ import java.lang.annotation.Target;
 @Documented
 public @interface Job {
 
-  /** The names of the parameters, in the order of the arguments; by default their own names. */
+  /**
+   * The names of the call's parameters, in the order of the method's arguments. By default the
+   * names of the arguments are used, which requires compiling with {@code -parameters}.
+   *
+   * @return the names of the parameters
+   */
   String[] parameters() default {};
 
-  /** The name of the worker and its service; by default that of the method. */
+  /**
+   * The name of the worker and of its job in the swarm.
+   *
+   * @return the name, or an empty string to use the name of the method
+   */
   String name() default "";
 }

@@ -25,8 +25,9 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Finds properties of ours that nothing reads, and names the nearest right one. Spring's own check
- * would print their values, of which one may be a misspelt secret.
+ * Finds misspelt or misplaced Swarm4J properties, and suggests the closest valid name. Spring's own
+ * check for unknown properties is not used, because it would print their values, and one of those
+ * may be a secret.
  */
 final class PropertyCheck {
   private static final String ROOT = "swarm4j";
@@ -39,10 +40,12 @@ final class PropertyCheck {
   private final Set<Unread> lostMembers = new LinkedHashSet<>();
 
   /**
-   * A property without effect.
+   * A property that has no effect because nothing reads it.
    *
-   * @param meant the nearest right one, below the root
-   * @param fromSystem whether it is a variable or system property, which all programs share
+   * @param meant the closest valid name without the prefix {@code swarm4j.}, or null if no name is
+   *     close
+   * @param fromSystem whether the property comes from an environment variable or a system property,
+   *     which may be meant for other programs
    */
   private record Unread(String name, @Nullable String meant, boolean fromSystem) {
     @Override
@@ -103,7 +106,8 @@ final class PropertyCheck {
     }
     Optional<String> meant = Nearest.setting(key, KNOWN);
     if (meant.isEmpty() && key.contains(".")) {
-      meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN); // one level too deep
+      // The property may be nested one level too deep.
+      meant = Nearest.setting(key.substring(key.indexOf('.') + 1), KNOWN);
     }
     return meant.isPresent() || !fromSystem
         ? new Unread(String.join(".", words), meant.orElse(null), fromSystem)
@@ -111,8 +115,9 @@ final class PropertyCheck {
   }
 
   /**
-   * A setting of a cluster below another key, as wrong indentation puts it, or below a misspelt
-   * root. It may be the application's own.
+   * Detects a cluster property that is nested under another key, as wrong YAML indentation causes,
+   * or whose root is misspelt. Such a property could also belong to the application. Returns null
+   * if the name matches no cluster property.
    */
   private static @Nullable Unread outsideOfRoot(List<String> words, boolean fromSystem) {
     for (int i = 0; i < words.size() - 1; i++) {
@@ -130,7 +135,10 @@ final class PropertyCheck {
     return null;
   }
 
-  /** A list of one member does no harm by being ignored. */
+  /**
+   * Checks whether an unread property names other cluster members, either as a DNS name or as a
+   * list of at least two addresses. Ignoring a list with only one member does no harm.
+   */
   private static boolean namesOtherMembers(
       Unread found,
       ConfigurationPropertyName name,
@@ -146,14 +154,18 @@ final class PropertyCheck {
     return dns ? !value.isBlank() : value.contains(",") || name.toString().endsWith("[1]");
   }
 
-  /** In the name of a variable, an underscore can also stand for a hyphen. */
+  /**
+   * Checks whether Spring binds a key to a known property. In the name of an environment variable,
+   * an underscore can stand for a hyphen as well as for a dot.
+   */
   private static boolean binds(String key, String known, boolean variable) {
     return key.replace("-", "").equals(known.replace("-", ""))
         || (variable && key.equals(known.replace('-', '.')));
   }
 
   /**
-   * Fails the start for an unknown property of a cluster, which could leave a member on its own.
+   * Fails the start if there is an unknown property under {@code swarm4j.cluster}, because such a
+   * mistake could leave a member running outside its cluster.
    */
   void refuseInCluster() {
     refuse(
@@ -162,7 +174,10 @@ final class PropertyCheck {
         "");
   }
 
-  /** Fails the start of a swarm of its own, if the application was meant to have other members. */
+  /**
+   * Fails the start of a standalone swarm if a misplaced property shows that the application was
+   * meant to form a cluster with other members.
+   */
   void refuseWhenAlone() {
     refuse(
         lostMembers.stream().filter(each -> !each.name.startsWith(ROOT + "." + CLUSTER)),
@@ -176,7 +191,10 @@ final class PropertyCheck {
     }
   }
 
-  /** Logs all of them. They may be the application's own, as for placeholders. */
+  /**
+   * Logs a warning for each unknown property. These are not errors, because the application may use
+   * such properties itself, for example in placeholders.
+   */
   void warn() {
     unread.values().forEach(each -> LoggerFactory.getLogger(PropertyCheck.class).warn("{}", each));
   }

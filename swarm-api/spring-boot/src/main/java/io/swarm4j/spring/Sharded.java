@@ -7,8 +7,25 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * A method of a bean that runs once for each shard, spread over the members of the cluster. It
- * takes a {@link io.swarm4j.Shard}, and works until that ends.
+ * Marks a method of a Spring bean that runs once for each of a fixed number of shards. The shards
+ * are spread over the members of the cluster.
+ *
+ * <pre>
+ * &#64;Component
+ * class Orders {
+ *   &#64;Sharded(16)
+ *   void consume(Shard shard) throws InterruptedException {
+ *     while (shard.isHeld()) {
+ *       System.out.println("polling shard " + shard.index() + " of " + shard.count());
+ *       Thread.sleep(1000);
+ *     }
+ *   }
+ * }
+ * </pre>
+ *
+ * <p>The method must return {@code void}. It takes a {@link io.swarm4j.Shard} parameter, and should
+ * work until the lease on that shard ends. Set exactly one of {@link #value} and {@link
+ * #countString}. See {@code docs/workers.md} in the manual.
  *
  * @see io.swarm4j.Workers.Builder#sharded
  */
@@ -17,12 +34,25 @@ import java.lang.annotation.Target;
 @Documented
 public @interface Sharded {
 
-  /** The number of shards. */
+  /**
+   * The number of shards.
+   *
+   * @return a number from 1 to 1,024, or 0 if {@link #countString} is set instead
+   */
   int value() default 0;
 
-  /** The number of shards as a placeholder, such as <code>${shop.shards}</code>, instead. */
+  /**
+   * The number of shards as a string, so that it can be a property placeholder such as <code>
+   * ${shop.shards}</code>.
+   *
+   * @return the number or placeholder, or an empty string if {@link #value} is set instead
+   */
   String countString() default "";
 
-  /** The name of the worker and its service; by default that of the method. */
+  /**
+   * The name of the worker and of its service in the swarm.
+   *
+   * @return the name, or an empty string to use the name of the method
+   */
   String name() default "";
 }

@@ -12,16 +12,21 @@ import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.core.annotation.AliasFor;
 
 /**
- * A test with the application's swarm and nothing else of it: no web server, no database. What the
- * swarm's tasks need is imported.
+ * Runs a Spring Boot test whose context contains only the auto-configured swarm, without the
+ * application's web server, database or other beans. Use Spring's {@code @Import} to add the images
+ * and other beans that the swarm's tasks need.
  *
- * <pre>{@code
- * @SpringSwarmTest
- * @Import(Images.class)
- * class GreeterTest {
- *   @Autowired Swarm swarm;
+ * <pre>
+ * &#64;SpringSwarmTest(properties = "swarm4j.workers=2")
+ * class NodesTest {
+ *   &#64;Test
+ *   void hasThreeNodes(&#64;Autowired Swarm swarm) {
+ *     assertThat(swarm.nodes().list()).hasSize(3);
+ *   }
  * }
- * }</pre>
+ * </pre>
+ *
+ * <p>See {@code docs/first-steps.md} in the manual.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
@@ -31,11 +36,15 @@ import org.springframework.core.annotation.AliasFor;
 @ImportAutoConfiguration(SwarmAutoConfiguration.class)
 public @interface SpringSwarmTest {
 
-  /** Properties of the test, such as {@code swarm4j.workers=2}. */
+  /**
+   * Properties to add to the test's Spring environment, such as {@code swarm4j.workers=2}.
+   *
+   * @return the properties, each in the form {@code key=value}
+   */
   @AliasFor(annotation = SpringBootTest.class, attribute = "properties")
   String[] properties() default {};
 
-  /** The application, of which nothing is there. */
+  /** An empty configuration class, which keeps Spring Boot from loading the real application. */
   final class Nothing {
     private Nothing() {}
   }

@@ -12,8 +12,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * A runtime without images, whose outage keeps work away from a member until its beans are ready.
- * The member votes meanwhile; work that moved to it would stand still for the rest of its start.
+ * A placeholder runtime that has no images and reports an outage until the application's beans are
+ * ready. The outage keeps the scheduler from assigning work to this member, where the work would
+ * stall for the rest of the start. The member still votes in elections during that time.
  */
 record StartingApplication(BooleanSupplier hasStarted) implements Runtime {
 

@@ -11,8 +11,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
 /**
- * Lets the properties at run time decide whether an application is a member of a cluster, also if
- * it was processed ahead of time: Spring then evaluates conditions at build time only.
+ * Lets the properties at run time decide whether the application is a cluster member, even after
+ * Spring's ahead-of-time processing. That processing evaluates conditions only at build time, so
+ * this class registers the cluster beans at run time if they are needed.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(ClusterProperties.class)
@@ -29,7 +30,10 @@ class SwarmAotAutoConfiguration {
     };
   }
 
-  /** Whether the swarm is the starter's embedded one: no member's, and not the application's. */
+  /**
+   * Checks whether the {@code swarm} bean is the embedded swarm of {@link SwarmAutoConfiguration},
+   * rather than a cluster member's swarm or a bean that the application defines.
+   */
   private static boolean hasSwarmOfItsOwn(ConfigurableListableBeanFactory beans) {
     return beans.containsBeanDefinition("swarm")
         && beans.getBeanDefinition("swarm") instanceof RootBeanDefinition swarm

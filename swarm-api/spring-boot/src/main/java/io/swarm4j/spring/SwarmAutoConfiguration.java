@@ -20,20 +20,33 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Starts a swarm with the application, unless that has one of its own. Beans of type {@link
- * JvmImage} and {@link Program} are its images, by the names of the beans; it declares the
- * annotated methods of beans, and beans of type {@link Workers}. It ends after the web server, so
- * that open requests still find their tasks.
+ * Starts an embedded swarm with a Spring Boot application, unless the application defines its own
+ * {@link Swarm} bean.
+ *
+ * <p>Beans of type {@link JvmImage} and {@link Program} are registered as images under their bean
+ * names. Beans of type {@link Workers}, and bean methods that are annotated with {@link Singleton},
+ * {@link Sharded}, {@link Cron} or {@link Job}, are declared as workers. Configure the swarm
+ * through {@link SwarmProperties} and {@link SwarmCustomizer} beans.
+ *
+ * <p>The swarm is closed after the web server has stopped, so that requests in progress can still
+ * reach their tasks. See {@code docs/first-steps.md} in the manual.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(SwarmProperties.class)
 @Import(BeanWorkers.class)
 public class SwarmAutoConfiguration {
 
-  /** For Spring. */
+  /** Creates the configuration. Spring calls this constructor. */
   public SwarmAutoConfiguration() {}
 
-  /** The application's swarm, running. */
+  /**
+   * Builds and starts the application's embedded swarm.
+   *
+   * @param settings the properties under {@code swarm4j}
+   * @param beans the bean factory in which images and workers are looked up
+   * @param customizers the customizers, which are applied in order after the properties
+   * @return the running swarm, which Spring closes with the application context
+   */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   public Swarm swarm(
@@ -61,7 +74,7 @@ public class SwarmAutoConfiguration {
     return builder.start();
   }
 
-  /** Hands each bean that is an image to {@code register}, with its name. */
+  /** Passes each {@link JvmImage} bean to {@code register}, together with its bean name. */
   static void forEachImage(ListableBeanFactory beans, BiConsumer<String, JvmImage> register) {
     for (String name : BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, JvmImage.class)) {
       addImage(register, beans, name);
@@ -69,13 +82,14 @@ public class SwarmAutoConfiguration {
   }
 
   /**
-   * Makes the bean now if that is possible, so that Spring destroys it after the swarm. A bean that
-   * needs the swarm, directly or through others, is looked up when a task starts.
+   * Registers one image bean. The bean is created now if possible, so that Spring destroys it after
+   * the swarm. If the bean depends on the swarm, directly or indirectly, it is looked up when its
+   * first task starts instead.
    */
   private static void addImage(
       BiConsumer<String, JvmImage> register, ListableBeanFactory beans, String name) {
     try {
-      if (beans.getBean(name) instanceof JvmImage image) { // a bean method may return null
+      if (beans.getBean(name) instanceof JvmImage image) { // A bean method may return null.
         register.accept(name, image);
       }
     } catch (BeanCreationException failed) {

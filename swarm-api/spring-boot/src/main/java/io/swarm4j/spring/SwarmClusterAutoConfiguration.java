@@ -33,8 +33,9 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Makes the application a member of a cluster, if it has any property below {@code
- * swarm4j.cluster}. Beans of type {@code Consumer<SwarmNodeBuilder>} set what no property does.
+ * Makes the application a member of a cluster if it has any property under {@code swarm4j.cluster}.
+ * Beans of type {@code Consumer<SwarmNodeBuilder>} can configure the settings for which there is no
+ * property.
  */
 @AutoConfiguration(before = SwarmAutoConfiguration.class)
 @Conditional(SwarmClusterAutoConfiguration.Configured.class)
@@ -43,7 +44,9 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 class SwarmClusterAutoConfiguration {
 
   /**
-   * Whether there is such a property; fails rather than leave each copy with a swarm of its own.
+   * Matches if the application has a property under {@code swarm4j.cluster}. If the artifact {@code
+   * swarm-node} is then missing, the condition fails the start, so that the instances do not each
+   * run a separate swarm.
    */
   static final class Configured implements Condition {
     @Override
@@ -56,7 +59,11 @@ class SwarmClusterAutoConfiguration {
     }
   }
 
-  /** Defines the beans of this class where its condition was false at build time. */
+  /**
+   * Registers the beans of this configuration programmatically. This is needed if ahead-of-time
+   * processing found the condition false at build time, but cluster properties are present at run
+   * time.
+   */
   static void register(BeanDefinitionRegistry registry, ListableBeanFactory beans) {
     SwarmClusterAutoConfiguration cluster = new SwarmClusterAutoConfiguration();
     if (beans.getBeanNamesForType(SwarmNode.class, true, false).length == 0) {
@@ -87,7 +94,7 @@ class SwarmClusterAutoConfiguration {
             () -> cluster.swarmClusterTroubles(beans.getBean(SwarmNode.class))));
   }
 
-  /** The application's member. It does not wait for the others. */
+  /** Builds and starts the application's cluster member, without waiting for the other members. */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   SwarmNode swarmNode(
@@ -121,7 +128,8 @@ class SwarmClusterAutoConfiguration {
     customizers.orderedStream().forEach(customizer -> customizer.accept(builder));
     try {
       return builder.start();
-    } catch (InvalidSpecException refused) { // the start tells an address from an interface
+      // The advertised address is validated only at the start, because it may name an interface.
+    } catch (InvalidSpecException refused) {
       boolean own =
           refused.faults().stream().anyMatch(each -> each.value().equals(cluster.advertise()));
       throw own ? named("advertise", refused) : refused;
@@ -173,7 +181,10 @@ class SwarmClusterAutoConfiguration {
     set("failover", cluster.failover(), builder::failover);
   }
 
-  /** Passes a property on if it is given. A refusal names it, and not only the builder's method. */
+  /**
+   * Passes a property to the builder if the property is set. If the builder rejects the value, the
+   * error is rewritten to name the Spring property.
+   */
   private static <T> void set(String name, @Nullable T value, Consumer<T> setter) {
     try {
       if (value != null) {
@@ -193,12 +204,18 @@ class SwarmClusterAutoConfiguration {
             .toList());
   }
 
-  /** An id that is none may be the secret, which stands beside it. */
+  /**
+   * Hides the value of an invalid cluster id. The value could be the secret, whose property is next
+   * to the id in the configuration.
+   */
   private static Fault hidden(Fault fault) {
     return new Fault(fault.code(), fault.path(), Disclosure.HIDDEN, fault.accepted());
   }
 
-  /** The cluster's swarm, which ends with the member. */
+  /**
+   * Exposes the member's swarm as a bean. The bean has no destroy method, because the swarm is
+   * closed with the {@code SwarmNode}.
+   */
   @Bean(destroyMethod = "")
   @ConditionalOnMissingBean
   Swarm swarm(SwarmNode node) {

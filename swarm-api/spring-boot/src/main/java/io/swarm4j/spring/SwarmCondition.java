@@ -12,15 +12,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a swarm is, as a health indicator tells it.
+ * The health of a swarm, in the form that the Spring Boot health indicators report.
  *
- * @param up false if the cluster has no quorum, a service has no task that answers, or a published
- *     port is not open
- * @param details for each service, how many of its tasks are ready; and what else is wrong
+ * @param up false if the cluster member has a problem such as a missing quorum, if a service has no
+ *     ready task, or if a published port is not open
+ * @param details the number of ready tasks of each service, and a description of any other problem
  */
 record SwarmCondition(boolean up, Map<String, Object> details) {
 
-  /** The condition of a swarm, whose state is not read while its member has {@code troubles}. */
+  /**
+   * Determines the health of a swarm. If the cluster member reports {@code troubles}, the swarm is
+   * down and its state is not read.
+   */
   static SwarmCondition of(Swarm swarm, List<String> troubles) {
     if (!troubles.isEmpty()) {
       return new SwarmCondition(false, Map.of("cluster", troubles));
@@ -28,7 +31,7 @@ record SwarmCondition(boolean up, Map<String, Object> details) {
     Map<String, Object> details = new LinkedHashMap<>();
     boolean up = true;
     try {
-      // What tenants run says nothing about the health of this application.
+      // The services of tenants do not affect the health of this application.
       for (Service service : swarm.view().in(swarm.scope()).services()) {
         if (service.isRemoved() || service.spec().mode().isJob()) {
           continue;

@@ -11,7 +11,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** The swarm's part of the application's health, in Spring Boot 3. */
+/**
+ * Adds a health indicator for the swarm to a Spring Boot 3 application. Set {@code
+ * management.health.swarm.enabled} to false to disable the indicator.
+ */
 @AutoConfiguration(after = SwarmAutoConfiguration.class)
 @ConditionalOnClass(name = "org.springframework.boot.actuate.health.HealthIndicator")
 @ConditionalOnBean(Swarm.class)
@@ -20,10 +23,16 @@ public class SwarmHealth3AutoConfiguration {
   @Autowired(required = false)
   private ClusterTroubles troubles = ClusterTroubles.NONE;
 
-  /** For Spring. */
+  /** Creates the configuration. Spring calls this constructor. */
   public SwarmHealth3AutoConfiguration() {}
 
-  /** Is called for each request for the application's health. */
+  /**
+   * Creates the health indicator. It reports the swarm as down if the cluster member has a problem,
+   * if a service has no ready task, or if a published port is not open.
+   *
+   * @param swarm the application's swarm
+   * @return an indicator that checks the swarm on each health request
+   */
   @Bean
   @ConditionalOnMissingBean(name = "swarmHealthIndicator")
   public HealthIndicator swarmHealthIndicator(Swarm swarm) {

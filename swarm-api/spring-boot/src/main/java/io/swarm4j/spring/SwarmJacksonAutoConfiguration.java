@@ -7,18 +7,18 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
 /**
- * Lets the application's mapper of Jackson 2 know the types of a swarm, where {@code swarm-jackson}
- * is there. Spring Boot 4 has Jackson 3, which finds the module by itself.
+ * Registers the Swarm4J module with the application's Jackson 2 mapper if {@code swarm-jackson} is
+ * on the class path. Spring Boot 4 uses Jackson 3, which discovers the module automatically.
  */
 @AutoConfiguration
 @ConditionalOnClass(
     name = {"com.fasterxml.jackson.databind.Module", "io.swarm4j.jackson.SwarmJackson2Module"})
 public class SwarmJacksonAutoConfiguration {
 
-  /** For Spring. */
+  /** Creates the configuration. Spring calls this constructor. */
   public SwarmJacksonAutoConfiguration() {}
 
-  /** Spring Boot adds it to its mapper. */
+  /** {@return the Jackson 2 module for the Swarm4J types, which Spring Boot adds to its mapper} */
   @Bean
   public Module swarmJacksonModule() {
     return new SwarmJackson2Module();

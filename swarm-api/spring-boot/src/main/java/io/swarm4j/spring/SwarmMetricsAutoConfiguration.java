@@ -8,16 +8,25 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** The swarm's part of the application's metrics, where {@code swarm-micrometer} is there. */
+/**
+ * Adds the swarm's metrics to a Spring Boot application if {@code swarm-micrometer} is on the class
+ * path.
+ */
 @AutoConfiguration(after = SwarmAutoConfiguration.class)
 @ConditionalOnClass(name = "io.swarm4j.micrometer.SwarmMetrics")
 @ConditionalOnBean(Swarm.class)
 public class SwarmMetricsAutoConfiguration {
 
-  /** For Spring. */
+  /** Creates the configuration. Spring calls this constructor. */
   public SwarmMetricsAutoConfiguration() {}
 
-  /** Spring Boot binds it to the application's registries. */
+  /**
+   * Creates the meter binder for the swarm, which Spring Boot binds to the application's meter
+   * registries.
+   *
+   * @param swarm the application's swarm
+   * @return the meter binder
+   */
   @Bean(destroyMethod = "close")
   @ConditionalOnMissingBean
   public SwarmMetrics swarmMetrics(Swarm swarm) {

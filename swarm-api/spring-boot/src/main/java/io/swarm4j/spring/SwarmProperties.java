@@ -6,13 +6,17 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * Settings below {@code swarm4j}.
+ * The Spring Boot properties under the prefix {@code swarm4j}.
  *
- * @param name name of the swarm, carried by its threads
- * @param managers number of manager nodes, named m1, m2, …; they run tasks, too
- * @param workers number of worker nodes, named w1, w2, …
- * @param dataDirectory where the state is kept; by default in memory only
- * @param publishOnLocalhost whether published ports are also open on 127.0.0.1
+ * @param name the name of the swarm, which appears in the names of its threads; the default is
+ *     {@code swarm}
+ * @param managers the number of manager nodes, which are named m1, m2 and so on and also run tasks;
+ *     the default is 1
+ * @param workers the number of worker nodes, which are named w1, w2 and so on; the default is 0
+ * @param dataDirectory the directory in which the state is stored, or null (the default) to keep
+ *     the state only in memory
+ * @param publishOnLocalhost whether published ports are also opened on 127.0.0.1; the default is
+ *     true
  */
 @ConfigurationProperties("swarm4j")
 public record SwarmProperties(

@@ -32,8 +32,8 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * An annotated method as the code of a worker. It is called on the bean as others see it, so that
- * transactions and other advice apply.
+ * Adapts an annotated bean method to the code of a worker. The method is invoked through the bean's
+ * proxy, so that transactions and other advice apply.
  */
 final class WorkerMethod implements Workers.Function, CodeAdapter {
   static final List<Class<? extends Annotation>> ANNOTATIONS =
@@ -51,9 +51,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
   private final List<String> parameters;
 
   /**
-   * Checks a method that has one of the annotations.
+   * Validates a method that has a worker annotation.
    *
-   * @param started opens when the application's beans are ready
+   * @param started a latch that opens when the application's beans are ready
+   * @throws BeanInitializationException if the method cannot be a worker
    */
   WorkerMethod(
       ConfigurableListableBeanFactory beans, CountDownLatch started, String bean, Method method) {
@@ -82,7 +83,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     this.parameters = parameters();
   }
 
-  /** The annotations of workers that a method has. */
+  /**
+   * Returns the worker annotations of a method, including those that are present as
+   * meta-annotations.
+   */
   static List<Annotation> annotations(Method method) {
     return ANNOTATIONS.stream()
         .<Annotation>flatMap(
@@ -128,7 +132,7 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     return own;
   }
 
-  /** Adds the worker. */
+  /** Adds this method to the builder as the kind of worker that its annotation specifies. */
   void declare(Workers.Builder builder) {
     try {
       if (annotation instanceof Singleton singleton) {
@@ -167,7 +171,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     return Objects.requireNonNullElse(beans.resolveEmbeddedValue(text), "").trim();
   }
 
-  /** Refuses a proxy that does not pass the method on; without an instance, that has to wait. */
+  /**
+   * Fails if the bean's proxy cannot delegate to this method. If the bean has not been created yet,
+   * the check happens when the method is invoked.
+   */
   void checkProxy() {
     if (beans.containsSingleton(bean)) {
       invocable(beans.getBean(bean));
@@ -225,7 +232,10 @@ final class WorkerMethod implements Workers.Function, CodeAdapter {
     return method.getDeclaringClass();
   }
 
-  /** Whether both stand for one method of a bean, perhaps of an interface and of its class. */
+  /**
+   * Checks whether both objects represent the same method of the same bean, even if one was found
+   * on an interface and the other on the implementing class.
+   */
   boolean isSameAs(WorkerMethod other) {
     return bean.equals(other.bean)
         && method.getName().equals(other.method.getName())

@@ -1,4 +1,11 @@
-/** A swarm as a bean of a Spring Boot application. */
+/**
+ * Spring Boot support, which provides a swarm as a bean and runs annotated bean methods as
+ * cluster-wide workers.
+ *
+ * <p>Start with {@link io.swarm4j.spring.SwarmAutoConfiguration}. The worker annotations are {@link
+ * io.swarm4j.spring.Singleton}, {@link io.swarm4j.spring.Sharded}, {@link io.swarm4j.spring.Cron}
+ * and {@link io.swarm4j.spring.Job}.
+ */
 @NullMarked
 package io.swarm4j.spring;
 

@@ -8,7 +8,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The resources that a task owns, which are closed when it ends. Thread-safe. */
+/**
+ * The resources that a task owns, which are closed when the task ends. This class is thread-safe.
+ */
 final class Belongings {
   private static final Logger LOG = LoggerFactory.getLogger(Belongings.class);
 
@@ -21,9 +23,13 @@ final class Belongings {
     this.task = task;
   }
 
-  /** Takes a resource; one that comes after {@link #seal} is closed at once. */
+  /**
+   * Takes ownership of a resource. A resource that is added after {@link #seal} is closed
+   * immediately.
+   */
   void own(AutoCloseable resource) {
-    // From Java 19 on executors can be closed, but that waits for their work instead of ending it.
+    // Executors are AutoCloseable since Java 19, but their close() waits for the work instead of
+    // interrupting it.
     AutoCloseable closing =
         resource instanceof ExecutorService executor ? new OwnedExecutor(executor) : resource;
     synchronized (this) {
@@ -35,25 +41,28 @@ final class Belongings {
     close(closing);
   }
 
-  /** A resource is closed: it need not be closed in the end. */
+  /**
+   * Forgets a resource that has already been closed, so that it is not closed again when the task
+   * ends.
+   */
   synchronized void disown(AutoCloseable closed) {
     owned.remove(closed);
   }
 
-  /** Takes no more resources; returns whether there are any to close. */
+  /** Stops accepting resources, and returns whether any resources remain to be closed. */
   synchronized boolean seal() {
     over = true;
     return !owned.isEmpty();
   }
 
-  /** Closes all that is open, the newest first. */
+  /** Closes all owned resources, in the reverse order of their addition. */
   void closeAll() {
     for (AutoCloseable next = newest(); next != null; next = newest()) {
       close(next);
     }
   }
 
-  /** The executors that were shut down and still run work. */
+  /** Returns the owned executors that have been shut down but have not terminated yet. */
   List<ExecutorService> busyExecutors() {
     List<OwnedExecutor> all;
     synchronized (this) {

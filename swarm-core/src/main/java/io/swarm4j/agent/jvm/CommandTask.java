@@ -18,7 +18,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** The task as a command beside it sees it: with variables, folder and user of its own. */
+/**
+ * The view of a task that an {@code exec} command receives. It overrides the environment variables,
+ * working directory and user with those of the command, and delegates everything else to the task.
+ */
 final class CommandTask implements JvmTask {
   private final JvmTask task;
   private final ExecSpec spec;

@@ -1,7 +1,8 @@
 package io.swarm4j.agent.jvm;
 
 /**
- * Leaves the code of a task that asked for its end or is killed; never seen outside of the task.
+ * An error that unwinds the stack of a task's code when the task calls {@code exit} or is killed.
+ * The runtime catches it, so it never escapes from the task's threads.
  */
 final class ExitSignal extends Error {
   private static final long serialVersionUID = 1L;

@@ -49,20 +49,38 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A task of the in-JVM runtime. */
+/**
+ * The {@code Container} of the in-JVM runtime, which runs one task as Java code.
+ *
+ * <p>This class translates the agent's lifecycle steps (prepare, start, stop and remove) into calls
+ * on a {@link LiveTask}, and implements probes, {@code exec}, signals and connections for that
+ * task. It owns the task's log and, after the start, the {@code LiveTask}.
+ *
+ * <p>The lifecycle steps run on the runtime's event loop. Blocking work, such as a probe, runs on
+ * the runtime's worker threads, and the task's code has its own threads. Java cannot kill a thread,
+ * so a task whose threads ignore interrupts keeps running until the runtime is closed and abandons
+ * it.
+ */
 final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   /**
-   * How long code that has started may take until it listens, before it is counted as running
-   * nevertheless: a client that is told that a task runs may want to connect to it.
+   * How long to wait for the code to listen on its declared ports before the task is reported as
+   * running anyway. The wait exists because a client that sees a running task may connect to it
+   * immediately.
    */
   private static final Duration LISTEN_LIMIT = Duration.ofSeconds(1);
 
-  /** How often a fenced task looks whether the threads of its predecessor have ended. */
+  /**
+   * The interval at which a fenced task checks whether the threads of the previous task in its slot
+   * have ended.
+   */
   private static final Duration FENCE_POLL = Duration.ofMillis(100);
 
   private static final int KILLED = 137;
 
-  /** Probes at a time: one of each check that a task can have. */
+  /**
+   * The maximum number of concurrent probes, which allows one probe for each kind of health check
+   * that a task can have.
+   */
   private static final int MAX_PROBES = 4;
 
   private final TaskContext context;
@@ -78,7 +96,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
   private volatile Consumer<String> onLinger = why -> {};
   private volatile Consumer<Reason> onProgress = reason -> {};
 
-  // of the loop alone
+  // The following fields are accessed only on the runtime's event loop.
   private final CompletableFuture<Void> slotFree = new CompletableFuture<>();
   private boolean lingers;
   private boolean abandoned;
@@ -173,7 +191,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
         });
   }
 
-  /** Ports of which image or service say that the code listens on them. */
+  /**
+   * Returns the TCP ports on which the code is expected to listen, according to the image and the
+   * service spec.
+   */
   private TreeSet<Integer> declaredPorts(Entry found) {
     TreeSet<Integer> ports = new TreeSet<>(found.ports());
     ports.addAll(spec().exposedPorts());
@@ -218,7 +239,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     };
   }
 
-  /** With a command of its own, its further words and then the arguments. */
+  /**
+   * Returns the arguments for the task's code. If the spec has a command, the words after the
+   * command's name come before the spec's arguments.
+   */
   private List<String> args() {
     List<String> all = new ArrayList<>(spec().command());
     if (!all.isEmpty()) {
@@ -243,7 +267,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
             });
   }
 
-  /** The runtime is closed: threads that do not end in time are no longer waited for. */
+  /**
+   * Stops waiting for threads of the task that do not end in time. Called when the runtime is
+   * closed.
+   */
   void abandon() {
     loop()
         .execute(
@@ -262,7 +289,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     }
   }
 
-  /** See {@link Listeners#silence}. */
+  /**
+   * Makes the task's sockets stop responding without closing them, to simulate a power failure. See
+   * {@link Listeners#silence}.
+   */
   AutoCloseable silence() {
     LiveTask task = live;
     return task == null || exit().toCompletableFuture().isDone() ? () -> {} : task.silence();
@@ -328,7 +358,7 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     return List.copyOf(ports);
   }
 
-  /** Threads of its code that have done their work and may not have died yet. */
+  /** Returns the task's threads that have finished their work but may not have terminated yet. */
   List<Thread> dyingThreads() {
     LiveTask task = live;
     return task == null ? List.of() : task.threads().dying();
@@ -355,7 +385,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
         .exceptionally(failure -> new ProbeResult(false, 1, String.valueOf(failure.getMessage())));
   }
 
-  /** Code that ignores its interruption is not to collect threads, probe by probe. */
+  /**
+   * Wraps a probe so that it is counted while it runs. The count limits how many threads can pile
+   * up if a probe ignores interrupts.
+   */
   private <T> Callable<T> counted(Callable<T> probe) {
     return () -> {
       probesRunning.incrementAndGet();
@@ -448,7 +481,10 @@ final class JvmContainer extends SteppedContainer implements TaskLease.Holder {
     return Interaction.of(code.minimalCompletionStage(), end);
   }
 
-  /** Input goes to the task's own, which stays open for the next who attaches. */
+  /**
+   * Attaches streams to the task. Their input is forwarded to the task's standard input, which
+   * stays open for clients that attach later.
+   */
   @Override
   public Interaction attach(ExecStreams streams) {
     LiveTask task = live;

@@ -19,15 +19,29 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Java code by image name. Immutable.
+ * An immutable registry of Java code by image name.
  *
- * <p>{@code web} and {@code web:latest} are the same image; any other tag is an image of its own. A
- * digest in a reference is ignored, and so are the prefixes {@code docker.io/} and {@code
- * library/}.
+ * <pre>{@code
+ * JvmImages images =
+ *     JvmImages.builder()
+ *         .image("idle", task -> task.awaitStop())
+ *         .image(
+ *             "echo",
+ *             task -> {
+ *               task.serve(7, socket -> socket.getInputStream().transferTo(socket.getOutputStream()));
+ *               task.awaitStop();
+ *             },
+ *             image -> image.expose(7))
+ *         .build();
+ * }</pre>
+ *
+ * <p>The names {@code web} and {@code web:latest} refer to the same image, while any other tag is a
+ * separate image. A digest in a reference is ignored, and so are the prefixes {@code docker.io/}
+ * and {@code library/}. See {@code docs/embedding.md} in the manual.
  */
 public final class JvmImages {
 
-  /** No images at all. */
+  /** A registry that contains no images. */
   public static final JvmImages NONE = builder().build();
 
   private final Map<String, Entry> entries;
@@ -36,21 +50,22 @@ public final class JvmImages {
     this.entries = Collections.unmodifiableMap(new TreeMap<>(entries));
   }
 
-  /** Returns a builder without images. */
+  /** {@return a new builder that has no images} */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** The registered names, with their tags, in order. */
+  /** {@return the names of the registered images, including their tags, in alphabetical order} */
   public List<String> names() {
     return List.copyOf(entries.keySet());
   }
 
   /**
-   * The probes of a container that its image could not answer, because it has no such command or
-   * check. Nothing is said of an image that is not registered: its task will not start.
+   * Returns a fault for each probe in the spec that names a command or callback which the image
+   * does not have. Returns no faults for an unregistered image, because its tasks cannot start
+   * anyway.
    *
-   * @param callbacks checks that tasks of every image can name
+   * @param callbacks the names of the health callbacks that are available to all images
    */
   List<Fault> unanswerable(ContainerSpec spec, Set<String> callbacks) {
     Entry entry = find(spec.image());
@@ -61,7 +76,7 @@ public final class JvmImages {
     return entries.get(ImageNames.normalized(reference));
   }
 
-  /** One image. */
+  /** The code of one registered image, with its ports, commands and health checks. */
   record Entry(
       JvmImage code,
       List<Integer> ports,
@@ -70,26 +85,38 @@ public final class JvmImages {
       Set<String> ownChecks,
       Optional<HealthCheck> health) {}
 
-  /** Collects images. */
+  /** Collects the images of a {@link JvmImages} registry. A builder is not thread-safe. */
   public static final class Builder {
     private final Map<String, Entry> entries = new TreeMap<>();
 
     private Builder() {}
 
-    /** Registers {@code code} under an image name. */
+    /**
+     * Registers Java code as an image.
+     *
+     * @param name the image name that service specs refer to, such as {@code web} or {@code web:2}
+     * @param code the code that each task runs
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
+     *     registered
+     */
     public Builder image(String name, JvmImage code) {
       return image(name, code, image -> {});
     }
 
     /**
-     * Registers {@code code} under an image name.
+     * Registers Java code as an image that also declares ports, commands or health checks.
      *
-     * @param more adds ports, commands and health checks
-     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or taken
+     * @param name the image name that service specs refer to, such as {@code web} or {@code web:2}
+     * @param code the code that each task runs
+     * @param more declares the ports, commands and health checks of the image
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if the name is malformed or is already
+     *     registered
      */
     public Builder image(String name, JvmImage code, Consumer<ImageBuilder> more) {
       Objects.requireNonNull(code, "code");
-      ContainerSpec.of(name); // refuses what no service could refer to
+      ContainerSpec.of(name); // This call rejects a name that no service could refer to.
       ImageBuilder image = new ImageBuilder();
       more.accept(image);
       register(ImageNames.normalized(name), image.build(code));
@@ -97,9 +124,11 @@ public final class JvmImages {
     }
 
     /**
-     * Registers all of {@code others} under the names that they have there.
+     * Registers all images of another registry under their existing names.
      *
-     * @throws io.swarm4j.model.InvalidSpecException if one of the names is taken
+     * @param others the images to add
+     * @return this builder
+     * @throws io.swarm4j.model.InvalidSpecException if one of the names is already registered
      */
     public Builder images(JvmImages others) {
       others.entries.forEach(this::register);
@@ -113,13 +142,16 @@ public final class JvmImages {
           .orThrow();
     }
 
-    /** What was registered so far. */
+    /** {@return an immutable registry of the images that have been added so far} */
     public JvmImages build() {
       return new JvmImages(entries);
     }
   }
 
-  /** Ports, commands and health checks of an image. */
+  /**
+   * Declares the ports, commands and health checks of one Java image. By default an image has none
+   * of these.
+   */
   public static final class ImageBuilder {
     private final List<Integer> ports = new ArrayList<>();
     private final Map<String, JvmCommand> commands = new TreeMap<>();
@@ -129,7 +161,13 @@ public final class JvmImages {
 
     private ImageBuilder() {}
 
-    /** Declares TCP ports that the code listens on. */
+    /**
+     * Declares TCP ports on which the image's code listens. A task is ready only when it listens on
+     * these ports.
+     *
+     * @param tcpPorts the ports to add
+     * @return this builder
+     */
     public ImageBuilder expose(int... tcpPorts) {
       for (int port : tcpPorts) {
         ports.add(port);
@@ -137,28 +175,51 @@ public final class JvmImages {
       return this;
     }
 
-    /** Adds a command that can run in tasks of the image. */
+    /**
+     * Adds a command that can run in the image's tasks, through {@code exec}, as a health probe, or
+     * as the entry point.
+     *
+     * @param name the name by which the command is invoked
+     * @param command the code of the command
+     * @return this builder
+     */
     public ImageBuilder command(String name, JvmCommand command) {
       commands.put(name, command);
       return this;
     }
 
-    /** Adds a check that callback probes can name. */
+    /**
+     * Adds a health callback that the callback probes of a service can refer to by name.
+     *
+     * @param name the name of the callback
+     * @param callback the code that decides whether a task is healthy
+     * @return this builder
+     */
     public ImageBuilder callback(String name, HealthCallback callback) {
       callbacks.put(name, callback);
       return this;
     }
 
     /**
-     * Declares checks that the code registers itself by {@link JvmTask#health(String,
-     * java.util.function.BooleanSupplier)}: services may name only what is known to exist.
+     * Declares the names of the health callbacks that the image's code registers at run time
+     * through {@link JvmTask#health(String, java.util.function.BooleanSupplier)}. The declaration
+     * is needed because the swarm rejects a service whose probe names an unknown callback.
+     *
+     * @param names the names of the callbacks
+     * @return this builder
      */
     public ImageBuilder ownChecks(String... names) {
       ownChecks.addAll(List.of(names));
       return this;
     }
 
-    /** The health check of services whose spec has none. */
+    /**
+     * Sets the default health check of the image, which applies to services whose spec has no
+     * health check.
+     *
+     * @param check the default health check
+     * @return this builder
+     */
     public ImageBuilder health(HealthCheck check) {
       health = check;
       return this;

@@ -26,14 +26,19 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks as Java code in this JVM.
+ * A runtime that runs tasks as Java code on threads of this JVM. It is the default runtime of a
+ * swarm, so you need to create one yourself only to change its options.
  *
- * <p>A task has ended when its threads have; see {@link JvmTask}. Only {@link #close} gives up on a
- * thread, which Java cannot end: it names it in the log and leaves it behind. What a task uses of
- * the heap is not known, so {@code usage} tells CPU time and threads only. Mounts, users,
- * privileges and limits have no effect; there is no standard input, so who attaches sees output
- * only, and a command runs with the task's own environment, working directory and user. Needs real
- * time.
+ * <p>A task has ended when all its threads have ended, as {@link JvmTask} describes. Java cannot
+ * kill a thread, so the runtime waits for such threads indefinitely. Only {@link #close} gives up
+ * on a thread, and then names it in the log and leaves it running.
+ *
+ * <p>Tasks are not isolated from each other or from the application. Mounts, users, privileges and
+ * resource limits have no effect. The heap usage of a task is unknown, so its usage report contains
+ * only CPU time and the number of threads.
+ *
+ * <p>This class is thread-safe. It requires real time, not virtual time. See {@code
+ * docs/embedding.md} in the manual.
  */
 public final class JvmRuntime implements Runtime {
   private static final Duration CLOSE_LIMIT = Duration.ofSeconds(10);
@@ -64,15 +69,23 @@ public final class JvmRuntime implements Runtime {
     this.work = new BlockingWork(time, threadPrefix + "-work", loop);
   }
 
-  /** A runtime with defaults everywhere else. */
+  /**
+   * Creates a runtime with the given images and the default options.
+   *
+   * @param time the source of time and threads, which must be real time
+   * @param images the images that the runtime can run
+   * @return the runtime, which the caller must close
+   */
   public static JvmRuntime create(Time time, JvmImages images) {
     return builder(time).images(images).build();
   }
 
   /**
-   * Starts from the defaults.
+   * Returns a builder that has the default options and no images.
    *
-   * @param time real time: tasks need threads
+   * @param time the source of time and threads, which must be real time because tasks need real
+   *     threads
+   * @return a new builder
    */
   public static Builder builder(Time time) {
     return new Builder(time);
@@ -92,7 +105,9 @@ public final class JvmRuntime implements Runtime {
     return container;
   }
 
-  /** Nothing outlives a JVM. */
+  /**
+   * Returns no containers, because tasks that run in a JVM cannot survive a restart of that JVM.
+   */
   @Override
   public CompletionStage<List<Container>> recover() {
     return CompletableFuture.completedFuture(List.of());
@@ -149,12 +164,15 @@ public final class JvmRuntime implements Runtime {
     containers.remove(container);
   }
 
-  /** Options of an in-JVM runtime. */
+  /** Configures and creates a {@link JvmRuntime}. A builder is not thread-safe. */
   public static final class Builder {
-    /** Lines of output that are kept per task unless {@link #logLines} says otherwise. */
+    /** The default number of output lines that are kept for each task. See {@link #logLines}. */
     public static final int DEFAULT_LOG_LINES = 10_000;
 
-    /** Bytes of output that are kept per task unless {@link #logBytes} says otherwise: 1 MiB. */
+    /**
+     * The default number of output bytes that are kept for each task, which is 1 MiB. See {@link
+     * #logBytes}.
+     */
     public static final long DEFAULT_LOG_BYTES = 1L << 20;
 
     private final Time time;
@@ -169,49 +187,92 @@ public final class JvmRuntime implements Runtime {
       this.time = time;
     }
 
-    /** The images that can be run; by default none. */
+    /**
+     * Sets the images that the runtime can run. By default there are none.
+     *
+     * @param registered the images
+     * @return this builder
+     */
     public Builder images(JvmImages registered) {
       images = registered;
       return this;
     }
 
-    /** What the node says of itself; by default the facts of this machine. */
+    /**
+     * Sets the host name, platform and resources that the node reports to the managers. The default
+     * describes this machine.
+     *
+     * @param said the description, which also replaces a host name that was set before
+     * @return this builder
+     */
     public Builder description(NodeDescription said) {
       description = said;
       return this;
     }
 
-    /** The node's host name; by default that of this machine. */
+    /**
+     * Sets the host name that the node reports to the managers. The default is the host name of
+     * this machine.
+     *
+     * @param name the host name
+     * @return this builder
+     */
     public Builder hostname(String name) {
       description = description.withHostname(name);
       return this;
     }
 
-    /** Adds a check that callback probes of all tasks can name. */
+    /**
+     * Adds a health callback that the callback probes of any service can refer to by name,
+     * regardless of the service's image.
+     *
+     * @param name the name of the callback
+     * @param callback the code that decides whether a task is healthy
+     * @return this builder
+     */
     public Builder callback(String name, HealthCallback callback) {
       callbacks.put(name, callback);
       return this;
     }
 
-    /** How many lines of output are kept per task. */
+    /**
+     * Sets how many of the latest output lines are kept for each task. The default is 10,000.
+     *
+     * @param most the maximum number of lines
+     * @return this builder
+     */
     public Builder logLines(int most) {
       logLines = most;
       return this;
     }
 
-    /** How many bytes of output are kept per task. */
+    /**
+     * Sets how many bytes of the latest output are kept for each task. The default is 1 MiB.
+     *
+     * @param most the maximum number of bytes
+     * @return this builder
+     */
     public Builder logBytes(long most) {
       logBytes = most;
       return this;
     }
 
-    /** How the names of its threads begin; by default {@code swarm-jvm}. */
+    /**
+     * Sets the prefix for the names of the runtime's threads. The default is {@code swarm-jvm}.
+     *
+     * @param prefix the prefix
+     * @return this builder
+     */
     public Builder threadPrefix(String prefix) {
       threadPrefix = prefix;
       return this;
     }
 
-    /** Starts the runtime. */
+    /**
+     * Creates and starts the runtime.
+     *
+     * @return the runtime, which the caller must close
+     */
     public JvmRuntime build() {
       return new JvmRuntime(this);
     }

@@ -10,10 +10,12 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Runs command lines inside a task: the commands of its image, joined by {@code ||}, {@code &&} and
- * {@code ;}, with single and double quotes.
+ * A minimal shell that runs command lines inside a Java task. It runs the commands of the task's
+ * image and a few built-in commands, and it supports {@code ||}, {@code &&}, {@code ;} and single
+ * and double quotes.
  *
- * <p>Enough for the health checks of compose files; it knows no variables, pipes or redirection.
+ * <p>This is enough for the health checks in compose files. The shell does not support variables,
+ * pipes or redirection.
  */
 final class JvmShell {
   static final int NOT_FOUND = 127;
@@ -31,7 +33,10 @@ final class JvmShell {
     this.streams = streams;
   }
 
-  /** The first word of a command that neither the shell nor the image has, if there is one. */
+  /**
+   * Returns the name of the command in {@code words} if neither the shell nor the image provides
+   * it. For {@code sh -c}, the commands of the given line are checked instead.
+   */
   static Optional<String> firstUnknown(List<String> words, Set<String> commands) {
     if (words.isEmpty() || commands.contains(words.get(0))) {
       return Optional.empty();
@@ -43,7 +48,10 @@ final class JvmShell {
     return BUILT_IN.contains(words.get(0)) ? Optional.empty() : Optional.of(words.get(0));
   }
 
-  /** The same for each command of a line. */
+  /**
+   * Returns the name of the first command in a command line that neither the shell nor the image
+   * provides.
+   */
   static Optional<String> firstUnknown(String line, Set<String> commands) {
     List<String> command = new ArrayList<>();
     for (Word word : words(line)) {
@@ -60,7 +68,7 @@ final class JvmShell {
     return Optional.empty();
   }
 
-  /** Runs a command line; its exit code. */
+  /** Runs a command line and returns the exit code of the last command that ran. */
   int line(String line) throws Exception {
     int code = 0;
     String joint = ";";
@@ -90,7 +98,7 @@ final class JvmShell {
     return joint.equals(";") || joint.equals("&&") == (code == 0);
   }
 
-  /** Runs one command; its exit code. */
+  /** Runs a single command and returns its exit code. */
   int run(List<String> words) throws Exception {
     if (words.isEmpty()) {
       return 0;
@@ -133,7 +141,10 @@ final class JvmShell {
     }
   }
 
-  /** The words of a line; a joint follows every command. */
+  /**
+   * Splits a command line into words and operators. A final {@code ;} is appended, so that an
+   * operator follows every command.
+   */
   private static List<Word> words(String line) {
     List<Word> words = new ArrayList<>();
     StringBuilder word = new StringBuilder();

@@ -17,129 +17,203 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.BooleanSupplier;
 
 /**
- * The task that runs Java code, and its environment. Thread-safe.
+ * The identity and environment of a task that runs as Java code. A {@link JvmImage} receives it,
+ * and uses it in place of the environment variables, network, files and signals of a container.
  *
- * <p>When its code returns, throws or is killed, what it {@linkplain #own owns} is closed and its
- * threads are interrupted. It has ended when they have; until then it is {@linkplain
- * io.swarm4j.model.TaskStatus#isStopping stopping}. Its threads are those of {@link #spawn} and of
- * executors that it owns. If its service is fenced, so are the platform threads that they start,
- * with three exceptions: threads that the JDK shares, such as the common pool; workers that have
- * nothing to do; and named daemon threads, as libraries start them, while they run no code of the
- * image. Virtual threads count if their executor is owned.
+ * <pre>{@code
+ * JvmImage greeter =
+ *     task -> {
+ *       String greeting = task.env("GREETING").orElse("hello") + " from " + task.name();
+ *       task.serve(
+ *           8080, socket -> socket.getOutputStream().write(greeting.getBytes(StandardCharsets.UTF_8)));
+ *       task.out().println("listening");
+ *       task.awaitStop();
+ *     };
+ * Swarm.builder().image("greeter", greeter, image -> image.expose(8080));
+ * }</pre>
+ *
+ * <p>When the task's code returns, throws an exception or is killed, the resources that the task
+ * {@linkplain #own(AutoCloseable) owns} are closed and its threads are interrupted. The task has
+ * ended when all these threads have ended. Until then it is {@linkplain
+ * io.swarm4j.model.TaskStatus#isStopping stopping}.
+ *
+ * <p>The threads of a task are those that {@link #spawn} starts and those of the executors that the
+ * task owns. Virtual threads count only if their executor is owned. If the service is fenced
+ * (limited to one task per slot at any time), the platform threads that the task's threads start
+ * count as well, with three exceptions:
+ *
+ * <ul>
+ *   <li>threads that the JDK shares, such as those of the common pool
+ *   <li>idle worker threads of executors and timers
+ *   <li>named daemon threads, as libraries typically start them, while they run no code of the
+ *       image
+ * </ul>
+ *
+ * <p>Implementations are thread-safe. See {@code docs/embedding.md} in the manual.
  */
 public interface JvmTask {
 
-  /** Name of the callback probe that answers what {@link #unhealthy} and {@link #healthy} said. */
+  /**
+   * The name of the built-in health callback whose result the task controls through {@link
+   * #healthy} and {@link #unhealthy}. Use this name in the callback probe of a service.
+   */
   String SELF = "self";
 
-  /** Id of the task. */
+  /** {@return the unique id of this task} */
   TaskId id();
 
-  /** Name as users see it, such as {@code web.4}. */
+  /** {@return the name of this task as users see it, such as {@code web.4}} */
   String name();
 
-  /** Its slot in the service. */
+  /** {@return the slot of this task, which identifies the replica within its service} */
   SlotKey slot();
 
-  /** Host name of the task. */
+  /** {@return the host name of this task} */
   String hostname();
 
-  /** Environment variables of the task, without those of the JVM. */
+  /** {@return the environment variables of this task, which do not include those of the JVM} */
   Map<String, String> env();
 
-  /** An environment variable. */
+  /**
+   * Returns one environment variable of this task.
+   *
+   * @param name the name of the variable
+   * @return the value, or empty if the variable is not set
+   */
   default Optional<String> env(String name) {
     return Optional.ofNullable(env().get(name));
   }
 
-  /** Arguments. */
+  /** {@return the arguments that the service's spec passes to this task} */
   List<String> args();
 
-  /** Working directory in the spec; {@code /} by default. */
+  /** {@return the working directory that the service's spec specifies, or {@code /} by default} */
   String workingDir();
 
-  /** User in the spec. It has no effect on code in a JVM. */
+  /**
+   * Returns the user that the service's spec specifies. The user has no effect on code that runs in
+   * a JVM.
+   *
+   * @return the user, or empty if the spec specifies none
+   */
   Optional<String> user();
 
-  /** The task's own addresses, in the order of its networks; 127.0.0.1 if it has none. */
+  /**
+   * {@return this task's own IP addresses in the order of its networks, or only 127.0.0.1 if it has
+   * none}
+   */
   List<InetAddress> addresses();
 
-  /** The first of {@link #addresses}. */
+  /** {@return the first of this task's {@linkplain #addresses addresses}} */
   default InetAddress address() {
     return addresses().get(0);
   }
 
   /**
-   * Listens on the first of the task's addresses. The channel is closed when the task has ended, or
-   * when a thread that accepts connections is interrupted.
+   * Opens a server socket on a port of this task, and returns the channel for the task's first
+   * address. The channel is closed when the task ends, or when a thread is interrupted while it
+   * accepts connections.
    *
-   * @param port 0 for any free one
+   * @param port the port, or 0 for any free port
+   * @return the bound channel
+   * @throws IOException if the port cannot be opened
    */
   default ServerSocketChannel listen(int port) throws IOException {
     return listenAll(port).get(0);
   }
 
   /**
-   * Listens on each of the task's addresses, on the same port; see {@link #listen}.
+   * Opens a server socket on the same port of each of this task's addresses. The channels are
+   * closed when the task ends.
    *
-   * @param port 0 for any that is free on the first address
+   * @param port the port, or 0 for any port that is free on the first address
+   * @return the bound channels, in the order of {@link #addresses}
+   * @throws IOException if the port cannot be opened
    */
   List<ServerSocketChannel> listenAll(int port) throws IOException;
 
   /**
-   * Listens on each of the task's addresses and hands every connection to {@code handler}, on a
-   * thread of its own. Returns at once.
+   * Accepts connections on a port of all this task's addresses, and handles each connection on a
+   * new thread. This method returns as soon as the port is open, so call {@link #awaitStop}
+   * afterwards to keep the task running.
+   *
+   * @param port the port to listen on
+   * @param handler serves one connection
+   * @throws IOException if the port cannot be opened
    */
   void serve(int port, ConnectionHandler handler) throws IOException;
 
   /**
-   * The address for a server socket that the code opens by itself: {@code port} of {@link
-   * #address}. On a machine whose only loopback address is 127.0.0.1, all tasks share it. There the
-   * port is another, free one, and other tasks still reach it as {@code port}.
+   * Returns the address to bind if the code opens its own server socket, for example through an
+   * HTTP server library. Call {@link #listening} after binding.
+   *
+   * <p>Normally the result is the given port on the task's {@link #address}. On a machine whose
+   * only loopback address is 127.0.0.1, all tasks share that address. The result then has a
+   * different, free port, but other tasks still reach it under the given port.
+   *
+   * @param port the port under which other tasks reach the server
+   * @return the socket address to bind
+   * @throws IOException if no free port can be found
    */
   default InetSocketAddress bindAddress(int port) throws IOException {
     return new InetSocketAddress(address(), port);
   }
 
   /**
-   * Reports that the task listens on a port that it has opened by itself on {@link #bindAddress},
-   * so that it appears as exposed. A task counts as started when it listens on the ports that its
-   * image declares, or after one second.
+   * Reports that the code now listens on a port that it has opened itself at {@link #bindAddress},
+   * so that the port appears as exposed. A task counts as started when it listens on all its
+   * declared ports, or after one second.
+   *
+   * @param port the port that was passed to {@code bindAddress}
    */
   void listening(int port);
 
   /**
-   * The address behind a host name as seen from the task's networks; the first of {@link
-   * #resolveAll}.
+   * Resolves a host name on this task's networks to one address, which is the first result of
+   * {@link #resolveAll}.
+   *
+   * @param host the name of a service, {@code localhost} or an IP address
+   * @return the address
+   * @throws UnknownHostException if the name is unknown on the task's networks
    */
   default InetAddress resolve(String host) throws UnknownHostException {
     return resolveAll(host).get(0);
   }
 
   /**
-   * The addresses behind a host name as seen from the task's networks: names of services, {@code
-   * localhost} for the task itself, literal addresses. Other names are not resolved. Several
-   * addresses are in another order each time.
+   * Resolves a host name on this task's networks to all its addresses. Names outside the swarm are
+   * not resolved.
    *
-   * @throws UnknownHostException if there is none
+   * @param host the name of a service, {@code localhost} for this task itself, or an IP address
+   * @return the addresses, whose order rotates from call to call
+   * @throws UnknownHostException if the name is unknown on the task's networks
    */
   List<InetAddress> resolveAll(String host) throws UnknownHostException;
 
   /**
-   * The address and port to use for {@code port} of a host; see {@link #resolve} for its name.
-   * Unlike {@link #resolve} with the same port, this also works on a machine whose only loopback
-   * address is 127.0.0.1.
+   * Returns the socket address at which this task can connect to a port of another service, for
+   * example through a client library. Unlike combining {@link #resolve} with the port, this method
+   * also works on a machine whose only loopback address is 127.0.0.1.
    *
-   * @throws UnknownHostException if there is no such host
-   * @throws java.net.ConnectException if no task listens there
+   * @param host the name of a service, {@code localhost} or an IP address
+   * @param port the port on which the other service listens
+   * @return the socket address to connect to
+   * @throws UnknownHostException if the name is unknown on the task's networks
+   * @throws java.net.ConnectException if it is known that no task listens on that port
+   * @throws IOException if another I/O error occurs
    */
   default InetSocketAddress reach(String host, int port) throws IOException {
     return new InetSocketAddress(resolve(host), port);
   }
 
   /**
-   * Connects to {@code port} of a host, such as another service. The socket is closed when the task
-   * has ended.
+   * Opens a TCP connection to a port of another service. The socket is closed automatically when
+   * this task ends.
+   *
+   * @param host the name of a service, {@code localhost} or an IP address
+   * @param port the port on which the other service listens
+   * @return the connected socket
+   * @throws IOException if the name is unknown or the connection fails
    */
   default Socket connect(String host, int port) throws IOException {
     InetSocketAddress server = reach(host, port);
@@ -147,72 +221,109 @@ public interface JvmTask {
   }
 
   /**
-   * Standard input: what attached users type, if the spec keeps the input open; otherwise empty.
+   * Returns the standard input of this task. If the service's spec keeps standard input open, the
+   * stream provides the input of attached clients. Otherwise it is empty.
+   *
+   * @return the standard input
    */
   InputStream in();
 
-  /** Standard output; lines appear in the task's log. */
+  /** {@return the standard output of this task, whose lines appear in the task's log} */
   PrintStream out();
 
-  /** Standard error; lines appear in the task's log. */
+  /** {@return the standard error of this task, whose lines appear in the task's log} */
   PrintStream err();
 
   /**
-   * The content of a secret.
+   * Returns the current content of a secret that the service refers to.
    *
-   * @param target its target in the service, such as {@code password} or {@code
-   *     /run/secrets/password}
-   * @throws io.swarm4j.model.NotFoundException if the task has no such secret
+   * @param target the target of the secret in the service's spec, such as {@code password} or
+   *     {@code /run/secrets/password}
+   * @return the content of the secret
+   * @throws io.swarm4j.model.NotFoundException if the task has no secret with that target
    */
   byte[] secret(String target);
 
   /**
-   * The content of a config.
+   * Returns the current content of a config that the service refers to.
    *
-   * @param target its target in the service, such as {@code nginx.conf} or {@code /nginx.conf}
-   * @throws io.swarm4j.model.NotFoundException if the task has no such config
+   * @param target the target of the config in the service's spec, such as {@code nginx.conf} or
+   *     {@code /nginx.conf}
+   * @return the content of the config
+   * @throws io.swarm4j.model.NotFoundException if the task has no config with that target
    */
   byte[] config(String target);
 
-  /** Whether the task should stop. Like {@link #awaitStop}, it does not return after a kill. */
+  /**
+   * Returns whether this task has been asked to stop. If the task has been killed, a call from one
+   * of its threads throws an {@link Error} instead, as {@link #awaitStop} does.
+   *
+   * @return true if the code should finish its work and return
+   */
   boolean stopping();
 
   /**
-   * Waits until the task should stop. A kill, or the halt of its node, is no orderly stop: then
-   * this throws an error that the code should not catch.
+   * Blocks until this task is asked to stop.
    *
-   * @throws InterruptedException if the thread is interrupted for another reason
+   * <p>A kill, or a halt of the task's node, is not an orderly stop. In those cases this method
+   * throws an {@link Error}, which the code should not catch, so that the statements after the call
+   * do not run.
+   *
+   * @throws InterruptedException if the thread is interrupted for a reason other than a stop
    */
   void awaitStop() throws InterruptedException;
 
   /**
-   * Runs {@code hook} when the task should stop, before its thread is interrupted. After a kill or
-   * the end of its code the hook runs only as a last resort: if threads remain that an interrupt
-   * does not end.
+   * Registers a hook that runs when this task is asked to stop, before the task's main thread is
+   * interrupted. If the task is already stopping, the hook runs immediately on the calling thread.
+   *
+   * <p>If the task is killed or its code ends without a stop request, the hook runs only as a last
+   * resort, when threads remain that an interrupt does not end.
+   *
+   * @param hook the code to run
    */
   void onStop(Runnable hook);
 
   /**
-   * Runs {@code hook}, on a thread of its own, whenever the task gets a signal such as {@code HUP}.
-   * Without a hook, INT, QUIT and TERM stop the task, signals that would freeze it are refused, and
-   * others are ignored. KILL and STOP reach no hook.
+   * Registers a hook that runs on a new thread whenever this task receives a signal.
+   *
+   * <p>Without a hook, INT, QUIT and TERM stop the task, signals that would suspend a process are
+   * rejected, and all other signals are ignored. A hook is never called for KILL or STOP.
+   *
+   * @param signal the name of the signal, such as {@code HUP} or {@code SIGHUP}
+   * @param hook the code to run
    */
   void onSignal(String signal, Runnable hook);
 
-  /** Runs {@code hook}, on a thread of its own, whenever secrets or configs were replaced. */
+  /**
+   * Registers a hook that runs on a new thread whenever secrets or configs of this running task
+   * have been replaced by new versions.
+   *
+   * @param hook the code to run
+   */
   void onFileChange(Runnable hook);
 
   /**
-   * Closes {@code resource} when the task ends, however it does; the last one first. An executor is
-   * ended by {@link ExecutorService#shutdownNow}.
+   * Registers a resource to be closed when this task ends for any reason. Resources are closed in
+   * the reverse order of their registration. An executor is stopped with {@link
+   * ExecutorService#shutdownNow}.
+   *
+   * @param <T> the type of the resource
+   * @param resource the resource, which is closed immediately if the task has already begun to
+   *     release its resources
+   * @return the given resource
    */
   <T extends AutoCloseable> T own(T resource);
 
   /**
-   * Owns executors, which are not {@link AutoCloseable} before Java 19. The task has not ended
-   * until they have terminated.
+   * Registers executors to be shut down with {@link ExecutorService#shutdownNow} when this task
+   * ends. The task has not ended until they have terminated. This overload exists because executors
+   * are not {@link AutoCloseable} before Java 19.
    *
-   * @return {@code executor}
+   * @param <T> the type of the first executor
+   * @param executor the first executor
+   * @param more any further executors
+   * @return the first executor
    */
   default <T extends ExecutorService> T own(T executor, ExecutorService... more) {
     own(new OwnedExecutor(executor));
@@ -222,40 +333,75 @@ public interface JvmTask {
     return executor;
   }
 
-  /** Starts another thread of the task. It is interrupted when the task ends. */
+  /**
+   * Starts a thread that belongs to this task. The thread is interrupted when the task's code ends,
+   * and the task has not ended until the thread has.
+   *
+   * @param work the code that the thread runs
+   * @return the started thread
+   */
   Thread spawn(Runnable work);
 
-  /** Answers callback probes of that name, instead of the image's check. */
+  /**
+   * Registers a health callback for this task, which takes precedence over a callback of the same
+   * name in the image. Declare the name with {@link JvmImages.ImageBuilder#ownChecks} unless the
+   * image already has such a callback.
+   *
+   * @param name the name that the service's callback probe refers to
+   * @param check returns true if the task is healthy
+   */
   void health(String name, BooleanSupplier check);
 
-  /** Makes probes of the callback {@link #SELF} succeed, as they do at the start. */
+  /**
+   * Marks this task as healthy, so that probes of the callback {@link #SELF} succeed. This is the
+   * initial state.
+   */
   void healthy();
 
-  /** Makes probes of the callback {@link #SELF} fail. */
+  /**
+   * Marks this task as unhealthy, so that probes of the callback {@link #SELF} fail.
+   *
+   * @param why the reason, which becomes the output of the probe and must not be empty
+   */
   void unhealthy(String why);
 
   /**
-   * Ends the task with an exit code, from any of its threads, as {@code System.exit} would end a
-   * process. Never returns: it throws an error that the code should not catch.
+   * Ends this task with an exit code, as {@code System.exit} would end a process. Any thread of the
+   * task may call this method. It never returns, but throws an {@link Error} that the code should
+   * not catch.
+   *
+   * @param code the exit code, where 0 means success
    */
   void exit(int code);
 
   /**
-   * Sets the result of a job's task, which {@code Jobs.call} returns. It counts if the task then
-   * exits with 0, and says that the work is done: the task is not repeated, even if it had been
-   * asked to stop.
+   * Sets the result of a job's task, which {@code Jobs.call} returns to the caller. The result is
+   * used only if the task then exits with code 0. A result also marks the work as done, so the task
+   * is not repeated even if it had been asked to stop.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if it has more than 16 KiB in UTF-8
+   * @param result the result, which may have up to 16 KiB in UTF-8
+   * @throws io.swarm4j.model.InvalidSpecException if the result is too large
+   * @throws UnsupportedOperationException if this method is called by an {@code exec} command
+   *     instead of the task's own code
    */
   default void result(String result) {
     throw new UnsupportedOperationException("only the code of a task has a result");
   }
 
-  /** Serves one connection, which is closed when it returns. */
+  /**
+   * Handles the connections that {@link JvmTask#serve} accepts. A handler is called concurrently,
+   * on one thread for each connection.
+   */
   @FunctionalInterface
   interface ConnectionHandler {
 
-    /** Serves {@code connection}. Exceptions go to the task's standard error. */
+    /**
+     * Serves one connection, which is closed when this method returns.
+     *
+     * @param connection the accepted connection
+     * @throws Exception if serving fails; the exception is reported on the task's standard error,
+     *     and the task keeps running
+     */
     void handle(Socket connection) throws Exception;
   }
 }

@@ -19,7 +19,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The ports on which a task listens, and the connections that it serves. Thread-safe. */
+/**
+ * Tracks the ports on which a task listens and the connections that it serves. This class is
+ * thread-safe.
+ */
 final class Listeners {
   private final LiveTask task;
   private final List<Ip> assigned;
@@ -30,13 +33,16 @@ final class Listeners {
   private final Set<ServedSocket> connections = ConcurrentHashMap.newKeySet();
   private Consumer<Integer> onPort = port -> {};
 
-  /** Sockets that stay open, because the system would tell clients that they are closed. */
+  /**
+   * The sockets that are kept open during a simulated power failure, or null if there is no such
+   * failure. Closing them would make the operating system notify the clients.
+   */
   private volatile @Nullable Belongings silence;
 
   /**
-   * Of a task that listens on nothing yet.
+   * Creates the listeners of a task that has not opened any port yet.
    *
-   * @param awaited what it listens on once it serves
+   * @param awaited the declared ports, which must all be open before the task counts as serving
    */
   Listeners(LiveTask task, TaskContext context, Set<Integer> awaited) {
     this.task = task;
@@ -48,7 +54,10 @@ final class Listeners {
     }
   }
 
-  /** Completes when it listens on all ports that are awaited, or has ended. */
+  /**
+   * Returns a future that completes when the task listens on all its declared ports, or when it has
+   * ended.
+   */
   CompletableFuture<@Nullable Void> serving() {
     return serving;
   }
@@ -69,7 +78,7 @@ final class Listeners {
     return channels;
   }
 
-  /** Binds one socket to each of the task's addresses. */
+  /** Binds one socket to each of the task's addresses, and reports the port as open. */
   private void bind(List<? extends ServerSocket> sockets, int port) throws IOException {
     List<InetAddress> addresses = task.addresses();
     int chosen = port;
@@ -85,7 +94,10 @@ final class Listeners {
     listening(chosen);
   }
 
-  /** Tells {@code listener} of each port that is open, now and later. */
+  /**
+   * Registers a listener that is notified of each port that the task has already opened, and of
+   * each port that it opens later.
+   */
   void onPort(Consumer<Integer> listener) {
     List<Integer> open;
     synchronized (this) {
@@ -109,7 +121,10 @@ final class Listeners {
     }
   }
 
-  /** From now on clients hear nothing, not even of the task's end, until the result is closed. */
+  /**
+   * Simulates a power failure. The task's connections stay open but no longer respond, even after
+   * the task has ended, until the returned handle is closed.
+   */
   AutoCloseable silence() {
     Belongings kept = new Belongings(task.name());
     silence = kept;
@@ -120,7 +135,10 @@ final class Listeners {
     };
   }
 
-  /** The task has ended, and with it whatever listened. */
+  /**
+   * Releases the task's port mappings after the task has ended. During a simulated power failure,
+   * the ports are occupied by silent listeners instead, so that connection attempts time out.
+   */
   void end() {
     Belongings kept = silence;
     if (shared != null) {

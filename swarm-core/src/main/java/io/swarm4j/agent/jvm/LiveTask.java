@@ -38,23 +38,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A run of an image's code: its threads, what it has opened, and how it ends.
+ * One execution of a Java image, and the implementation of {@link JvmTask} that its code receives.
+ * This class owns the task's threads, resources, ports, standard streams and outcome.
  *
- * <p>Its outcome is decided once, by whichever comes first: the code returns or throws, it calls
- * {@link #exit}, or it is killed. It has ended when the {@link Teardown} that follows is over.
+ * <p>The outcome is decided once, by whichever happens first. The code returns or throws an
+ * exception, it calls {@link #exit}, or the task is killed. A {@link Teardown} then runs on a
+ * worker thread of the runtime, and the task has ended when the teardown is complete.
+ *
+ * <p>The task's threads and the runtime call this class concurrently, so its mutable state is
+ * guarded by one lock. Java cannot kill a thread, so a kill is cooperative. It closes the task's
+ * resources, interrupts its threads, and makes {@link #stopping} and {@link #awaitStop} throw an
+ * {@link ExitSignal}.
  */
 final class LiveTask implements JvmTask {
   private static final Logger LOG = LoggerFactory.getLogger(LiveTask.class);
   private static final int TERMINATED = 143;
   private static final int KILLED = 137;
 
-  /** Every manager stores the result for as long as it keeps the run. */
+  /**
+   * The size limit of a result, which is small because every manager stores the result for as long
+   * as it keeps the job run.
+   */
   private static final int MAX_RESULT_BYTES = 16 * 1024;
 
-  /** Signals that end a program unless it minds them. */
+  /** The signals that terminate a process unless it handles them. */
   private static final Set<String> ENDING = Set.of("INT", "QUIT", "TERM");
 
-  /** Signals that freeze a program unless it minds them. */
+  /** The signals that suspend a process unless it handles them. */
   private static final Set<String> FREEZING = Set.of("TSTP", "TTIN", "TTOU");
 
   private static final Map<String, String> NUMBERED =
@@ -87,13 +97,15 @@ final class LiveTask implements JvmTask {
   private boolean over;
 
   /**
-   * Of a task that has not started.
+   * Creates a task that has not been started yet.
    *
-   * @param awaitedPorts what it listens on once it serves
-   * @param held whether its lease lasts; the stop that follows an expiry may come late
-   * @param work where the teardown runs, which blocks
-   * @param lingering hears which threads keep it from ending
-   * @param ended gets the outcome, once
+   * @param awaitedPorts the declared ports, which must all be open before the task counts as
+   *     serving
+   * @param held reports whether the task's lease is still valid; it is polled because the stop
+   *     request after an expiry may arrive late
+   * @param work the executor for the teardown, which blocks
+   * @param lingering receives a description of the threads that keep the task from ending
+   * @param ended receives the outcome, exactly once
    */
   LiveTask(
       TaskContext context,
@@ -122,9 +134,10 @@ final class LiveTask implements JvmTask {
   }
 
   /**
-   * Starts the code on a thread of its own.
+   * Starts the task's code on a new thread.
    *
-   * @return completes when it listens on all ports that are awaited of it, or has ended
+   * @return a future that completes when the task listens on all its declared ports, or when it has
+   *     ended
    */
   CompletableFuture<@Nullable Void> start(JvmImage code) {
     synchronized (lock) {
@@ -150,7 +163,9 @@ final class LiveTask implements JvmTask {
     }
   }
 
-  /** Sets the outcome and begins the teardown, unless that has happened before. */
+  /**
+   * Sets the outcome of the task and starts the teardown, unless an outcome has already been set.
+   */
   private void decide(Exit plain) {
     Exit exit;
     synchronized (lock) {
@@ -193,7 +208,10 @@ final class LiveTask implements JvmTask {
     ended.accept(exit);
   }
 
-  /** Asks the code to end. */
+  /**
+   * Asks the task's code to stop, by running its stop hooks and then waking or interrupting its
+   * main thread.
+   */
   void stop() {
     synchronized (lock) {
       if (stopping) {
@@ -215,7 +233,8 @@ final class LiveTask implements JvmTask {
 
   private void wakeMain() {
     synchronized (lock) {
-      // Under the lock: code that is about to await its stop is either seen or not yet in there.
+      // The lock ensures that the main thread is either already waiting in awaitStop or has not
+      // entered it yet.
       if (!awaitsStop && main != null) {
         main.interrupt();
       }
@@ -233,7 +252,7 @@ final class LiveTask implements JvmTask {
     }
   }
 
-  /** Ends the code without an orderly stop, as far as Java can. */
+  /** Kills the task without an orderly stop, as far as that is possible for Java threads. */
   void kill() {
     synchronized (lock) {
       teardown.kill();
@@ -241,7 +260,10 @@ final class LiveTask implements JvmTask {
     }
   }
 
-  /** Counts the task as ended though threads still run, because its runtime is closed. */
+  /**
+   * Reports the task as ended even if some of its threads are still running. Called when the
+   * runtime is closed.
+   */
   void abandon() {
     Exit exit;
     synchronized (lock) {
@@ -258,7 +280,10 @@ final class LiveTask implements JvmTask {
     end(exit == null ? new Exit(KILLED, false, "") : exit);
   }
 
-  /** See {@link Listeners#silence}. */
+  /**
+   * Makes the task's sockets stop responding without closing them, to simulate a power failure. See
+   * {@link Listeners#silence}.
+   */
   AutoCloseable silence() {
     return listeners.silence();
   }
@@ -267,24 +292,33 @@ final class LiveTask implements JvmTask {
     return threads;
   }
 
-  /** The ports that it listens on. */
+  /** Returns the ports on which the task listens. */
   List<Integer> ports() {
     return listeners.ports();
   }
 
-  /** Tells {@code listener} of each port that it listens on, now and later. */
+  /**
+   * Registers a listener that is notified of each port that the task has already opened, and of
+   * each port that it opens later.
+   */
   void onPort(Consumer<Integer> listener) {
     listeners.onPort(listener);
   }
 
-  /** The check that it registered under a name. */
+  /**
+   * Returns the health callback that the task's code has registered under a name, or null if there
+   * is none.
+   */
   @Nullable BooleanSupplier check(String name) {
     synchronized (lock) {
       return checks.get(name);
     }
   }
 
-  /** Why it says that it is unhealthy; empty if it does not. */
+  /**
+   * Returns the reason that the task's code passed to {@link #unhealthy}, or an empty string if the
+   * task is healthy.
+   */
   String complaint() {
     synchronized (lock) {
       return unhealthy;
@@ -363,7 +397,8 @@ final class LiveTask implements JvmTask {
   @Override
   public Socket connect(String host, int port) throws IOException {
     InetSocketAddress server = peers.forOneConnection(host, port);
-    Socket socket = own(new Socket()); // first, so that the task's end aborts the attempt
+    // Own the socket before connecting, so that the end of the task aborts the attempt.
+    Socket socket = own(new Socket());
     try {
       socket.connect(server);
       return socket;
@@ -384,7 +419,7 @@ final class LiveTask implements JvmTask {
     return peers.resolve(host);
   }
 
-  /** Where those who attach write. */
+  /** Returns the pipe through which attached clients write to the task's standard input. */
   TaskInput input() {
     return stdio.input();
   }
@@ -423,14 +458,17 @@ final class LiveTask implements JvmTask {
     }
   }
 
-  /** Whether it should stop, or has stopped. */
+  /** Returns whether the task has been asked to stop or already has an outcome. */
   boolean isEnding() {
     synchronized (lock) {
       return stopping;
     }
   }
 
-  /** Killed code is not to take its end for an orderly stop, and clean up. */
+  /**
+   * Throws an {@link ExitSignal} on the task's own threads if the task has been killed. This keeps
+   * the code from mistaking a kill for an orderly stop and running its cleanup.
+   */
   private void unwindIfKilled() {
     if (teardown.isKilled() && threads.isCurrent() && !teardown.cleans(Thread.currentThread())) {
       throw new ExitSignal(KILLED);
@@ -447,7 +485,8 @@ final class LiveTask implements JvmTask {
           lock.wait();
         }
         if (isMain) {
-          Thread.interrupted(); // came with the stop, ahead of the code that was about to await it
+          // Clear an interrupt that the stop request sent before this method was entered.
+          Thread.interrupted();
         }
       } catch (InterruptedException interrupted) {
         if (!stopping) {
@@ -479,9 +518,10 @@ final class LiveTask implements JvmTask {
   }
 
   /**
-   * Lets the code know of a signal; those that end a program end code that asks for none.
+   * Delivers a signal to the hooks that the task's code has registered. Without a hook, a signal
+   * that would terminate a process stops the task.
    *
-   * @throws TaskFailure if the signal would freeze a program
+   * @throws TaskFailure if the signal would suspend a process, which is not possible for threads
    */
   void signal(String signal) {
     String name = signalName(signal);
@@ -506,13 +546,19 @@ final class LiveTask implements JvmTask {
     hooks.forEach(this::spawn);
   }
 
-  /** {@code KILL} for {@code kill}, {@code SIGKILL} and {@code 9}. */
+  /**
+   * Normalizes a signal name or number, so that {@code kill}, {@code SIGKILL} and {@code 9} all
+   * become {@code KILL}.
+   */
   private static String signalName(String signal) {
     String name = signal.toUpperCase(Locale.ROOT);
     return name.startsWith("SIG") ? name.substring(3) : NUMBERED.getOrDefault(name, name);
   }
 
-  /** Replaces secrets and configs of the same kind and target. */
+  /**
+   * Replaces the task's secrets and configs with new versions, and runs the hooks that watch for
+   * such changes.
+   */
   void replaceFiles(List<TaskFile> news) {
     files.replace(news).forEach(this::spawn);
   }
@@ -523,7 +569,10 @@ final class LiveTask implements JvmTask {
     return resource;
   }
 
-  /** A resource is closed: it need not be taken away in the end. */
+  /**
+   * Forgets an owned resource that has already been closed, so that it is not closed again when the
+   * task ends.
+   */
   void disown(AutoCloseable closed) {
     belongings.disown(closed);
   }

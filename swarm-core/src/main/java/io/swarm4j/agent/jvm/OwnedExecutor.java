@@ -2,7 +2,10 @@ package io.swarm4j.agent.jvm;
 
 import java.util.concurrent.ExecutorService;
 
-/** An executor as a resource of a task. Closing interrupts its work, and does not wait. */
+/**
+ * Adapts an executor to a resource that a task owns. Closing the resource interrupts the executor's
+ * work without waiting for it.
+ */
 record OwnedExecutor(ExecutorService executor) implements AutoCloseable {
 
   @Override
@@ -10,7 +13,10 @@ record OwnedExecutor(ExecutorService executor) implements AutoCloseable {
     executor.shutdownNow();
   }
 
-  /** Whether work still runs after the close, also on virtual threads, which have no group. */
+  /**
+   * Checks whether the executor has been shut down but is still running work. This also detects
+   * work on virtual threads, which are not in the task's thread group.
+   */
   boolean isBusy() {
     return executor.isShutdown() && !executor.isTerminated();
   }

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The secrets and configs of a task, and who wants to hear of new ones. Thread-safe. */
+/**
+ * Holds the current secrets and configs of a task, and the hooks to run when they change. This
+ * class is thread-safe.
+ */
 final class PayloadFiles {
   private final String task;
   private final List<Runnable> hooks = new ArrayList<>();
@@ -48,9 +51,10 @@ final class PayloadFiles {
   }
 
   /**
-   * Puts files in the place of those of the same kind and target.
+   * Replaces the files that have the same kind and target as the given files, and keeps all other
+   * files.
    *
-   * @return who wants to hear of it
+   * @return the change hooks, which the caller must run
    */
   synchronized List<Runnable> replace(List<TaskFile> news) {
     List<TaskFile> all = new ArrayList<>(news);

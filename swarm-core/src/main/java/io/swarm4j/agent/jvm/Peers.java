@@ -16,13 +16,19 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Finds where a task reaches others: directly or, if the swarm has faults, at a relay. */
+/**
+ * Resolves the addresses at which a task reaches other tasks. If fault injection is enabled, the
+ * connections are routed through a relay.
+ */
 final class Peers {
   private final TaskContext context;
   private final TaskId task;
   private final @Nullable Relays relays;
 
-  /** Clients take the first address of a name: it is another one each time. */
+  /**
+   * Counts lookups in order to rotate the returned addresses, because clients usually take the
+   * first address of a name.
+   */
   private final AtomicInteger lookups = new AtomicInteger();
 
   Peers(TaskContext context) {
@@ -34,7 +40,7 @@ final class Peers {
     }
   }
 
-  /** See {@link JvmTask#resolveAll}. */
+  /** Implements {@link JvmTask#resolveAll}. */
   List<InetAddress> resolve(String host) throws UnknownHostException {
     List<InetAddress> found = lookUp(host);
     if (relays != null && !TaskAddresses.of(context).containsAll(found)) {
@@ -43,14 +49,17 @@ final class Peers {
     return found;
   }
 
-  /** See {@link JvmTask#reach}. */
+  /** Implements {@link JvmTask#reach}. */
   InetSocketAddress reach(String host, int port) throws IOException {
     List<InetAddress> found = lookUp(host);
     InetSocketAddress relay = relays == null ? null : relays.streams(task, choose(found, port));
     return relay != null ? relay : TaskAddresses.reach(context, found, port);
   }
 
-  /** The same for one connection that follows at once. */
+  /**
+   * Returns the socket address for a single connection that the caller opens immediately, unlike
+   * {@link #reach}, whose result can be reused.
+   */
   InetSocketAddress forOneConnection(String host, int port) throws IOException {
     List<InetAddress> found = lookUp(host);
     InetSocketAddress relay = relays == null ? null : relays.connect(task, choose(found, port));
@@ -63,7 +72,10 @@ final class Peers {
     return found;
   }
 
-  /** The first address; where it is known which of them listen, the first of those. */
+  /**
+   * Chooses the first address that is known to listen on the port, or simply the first address if
+   * that is not known.
+   */
   private InetSocketAddress choose(List<InetAddress> addresses, int port) {
     PortMap shared = TaskAddresses.sharedBy(context);
     InetAddress chosen =

@@ -9,7 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Finds the probes that an image has no command or check for. */
+/**
+ * Finds the health probes of a spec that name a command or callback which the Java image does not
+ * have.
+ */
 final class ProbeFaults {
   private final String image;
   private final JvmImages.Entry entry;
@@ -17,9 +20,9 @@ final class ProbeFaults {
   private final List<Fault> faults = new ArrayList<>();
 
   /**
-   * Of one image.
+   * Creates a checker for one image.
    *
-   * @param callbacks checks that tasks of every image can name
+   * @param callbacks the names of the health callbacks that are available to all images
    */
   ProbeFaults(String image, JvmImages.Entry entry, Set<String> callbacks) {
     this.image = image;

@@ -10,13 +10,14 @@ import java.net.Socket;
 import java.net.SocketException;
 
 /**
- * A connection that a task serves. Once it is silenced the task can no longer use it, and its peer
- * learns nothing of that. Thread-safe.
+ * An accepted connection of a task that can be silenced to simulate a power failure. After that,
+ * the task can no longer use the connection, but the peer still sees it as open. This class is
+ * thread-safe.
  */
 final class ServedSocket extends Socket {
   private volatile boolean silent;
 
-  /** Accepts such connections. */
+  /** A server socket whose accepted connections are instances of {@link ServedSocket}. */
   static final class Server extends ServerSocket {
     Server() throws IOException {}
 
@@ -29,16 +30,16 @@ final class ServedSocket extends Socket {
   }
 
   /**
-   * Cuts the task off.
+   * Makes the connection unusable for the task, without notifying the peer.
    *
-   * @return closes the connection for its peer, too
+   * @return a handle that really closes the connection, which the peer then notices
    */
   AutoCloseable silence() {
     silent = true;
     try {
-      shutdownInput(); // wakes a reader, and sends nothing
+      shutdownInput(); // This wakes a blocked reader without sending anything to the peer.
     } catch (IOException closedBefore) {
-      // there is no reader to wake
+      // The socket is already closed, so there is no reader to wake.
     }
     return () -> super.close();
   }
@@ -92,7 +93,9 @@ final class ServedSocket extends Socket {
   }
 
   @Override
-  @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Java 17 only, for no state of its own
+  // Socket.close is synchronized only in Java 17, and this override has no state that needs the
+  // lock.
+  @SuppressWarnings("UnsynchronizedOverridesSynchronized")
   public void close() throws IOException {
     if (!silent) {
       super.close();

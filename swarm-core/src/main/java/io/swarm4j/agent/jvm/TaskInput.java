@@ -7,7 +7,7 @@ import java.io.InputStream;
 import java.util.Arrays;
 import java.util.concurrent.Semaphore;
 
-/** Standard input of a task, which those who attach to it write. Thread-safe. */
+/** The standard input of a task, which attached clients write to. This class is thread-safe. */
 final class TaskInput implements AutoCloseable {
   private static final int CHUNK = 8 * 1024;
   private static final int AMPLE = 1 << 30;
@@ -16,14 +16,15 @@ final class TaskInput implements AutoCloseable {
   private final InputPipe pipe = new InputPipe(bytes -> room.release((int) bytes));
   private volatile boolean closed;
 
-  /** What the task reads. */
+  /** Returns the stream from which the task reads its standard input. */
   InputStream stream() {
     return pipe;
   }
 
   /**
-   * Passes all of {@code from} on; its end is not that of the task's input, for others may attach.
-   * Blocks while there is nothing to read, and while the task does not read.
+   * Copies a client's stream to the task's standard input until that stream ends. The task's input
+   * stays open afterwards, because other clients may attach. This method blocks while the client
+   * sends nothing, and while the buffer is full because the task does not read.
    */
   void takeFrom(InputStream from) {
     byte[] chunk = new byte[CHUNK];
@@ -33,17 +34,17 @@ final class TaskInput implements AutoCloseable {
         pipe.feed(Arrays.copyOf(chunk, n));
       }
     } catch (IOException gone) {
-      // as if all had been read
+      // A failed read is treated like the end of the client's input.
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** The task has ended. */
+  /** Closes the input when the task ends. */
   @Override
   public void close() {
     closed = true;
     pipe.close();
-    room.release(AMPLE); // all waiting threads wake up, and see that it is closed
+    room.release(AMPLE); // Wake all blocked writers, so that they see that the input is closed.
   }
 }

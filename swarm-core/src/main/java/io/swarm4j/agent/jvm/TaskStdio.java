@@ -10,8 +10,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Standard input, output and error of a task, each made at first use: a {@link PrintStream} holds
- * 24 KB of buffers, and most tasks log by other means. Thread-safe.
+ * The standard input, output and error of a task. Each stream is created on first use, because a
+ * {@link PrintStream} holds 24 KB of buffers and most tasks log by other means. This class is
+ * thread-safe.
  */
 final class TaskStdio {
   private final TaskLog log;
@@ -53,14 +54,15 @@ final class TaskStdio {
     }
   }
 
-  /** Ends the log, after its unfinished lines. */
+  /** Flushes any incomplete output lines to the task's log, and then ends the log. */
   void closeOutput() {
     List<PrintStream> open;
     synchronized (this) {
       outputClosed = true;
       open = List.copyOf(outputs.values());
     }
-    open.forEach(PrintStream::close); // not under this lock: code may hold that of a stream
+    // Close outside this object's lock, because the task's code may hold a stream's lock.
+    open.forEach(PrintStream::close);
     log.end();
   }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.ThreadFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of a task: those that it spawns, and those that they start, which inherit its thread
- * group. Thread-safe.
+ * Tracks the threads of a task through a dedicated thread group. The group contains the threads
+ * that the task spawns, and all threads that those threads start. This class is thread-safe.
  */
 final class TaskThreads {
   private final Group group = new Group();
@@ -26,18 +26,21 @@ final class TaskThreads {
   private final ThreadOwnership ownership;
   private final Set<Thread> spawned = new LinkedHashSet<>();
 
-  /** Spawned threads that have done their work and are about to die. */
+  /** The spawned threads that have finished their work and are about to terminate. */
   private final Set<Thread> finished = new LinkedHashSet<>();
 
-  /** CPU time of the threads that were not spawned, as last measured, by thread id. */
+  /**
+   * The last measured CPU time in nanoseconds, by thread id, of the group's threads that were not
+   * started through {@link #spawn}.
+   */
   private final Map<Long, Long> measured = new HashMap<>();
 
   private long nanosOfEnded;
 
   /**
-   * Without a thread yet.
+   * Creates an empty thread group for a task.
    *
-   * @param name name of the threads that it spawns
+   * @param name the name for the threads that the task spawns
    */
   TaskThreads(Time time, String name, ThreadOwnership ownership) {
     this.factory = time.newThreads(name, group);
@@ -45,15 +48,16 @@ final class TaskThreads {
   }
 
   /**
-   * The threads of the group at one moment.
+   * A snapshot of the live threads in a task's thread group.
    *
-   * @param working they do the task's work, or will: the task has not ended
-   * @param idle they neither work for the task nor serve the JVM as a whole
-   * @param claimed those of {@code working} that were not spawned
+   * @param working the threads that do or will do the task's work, and therefore keep the task from
+   *     ending
+   * @param idle the threads that neither work for the task nor are shared by the whole JVM
+   * @param claimed the threads in {@code working} that were not started through {@link #spawn}
    */
   record Census(List<Thread> working, List<Thread> idle, List<Thread> claimed) {}
 
-  /** Starts a thread. */
+  /** Starts a thread that belongs to the task. */
   synchronized Thread spawn(Runnable work) {
     Thread thread =
         factory.newThread(
@@ -76,13 +80,13 @@ final class TaskThreads {
     finished.add(Thread.currentThread());
   }
 
-  /** Whether the caller is one of the task's threads. */
+  /** Checks whether the calling thread is one of the task's threads. */
   boolean isCurrent() {
     Thread current = Thread.currentThread();
     return group.parentOf(current.getThreadGroup()) && !ThreadOwnership.servesTheJvm(current);
   }
 
-  /** Sorts the threads that live now. */
+  /** Classifies the live threads of the group by whether they work for the task. */
   Census census() {
     List<Thread> working;
     List<Thread> others;
@@ -103,7 +107,10 @@ final class TaskThreads {
     return new Census(working, idle, claimed);
   }
 
-  /** The threads of the group that were not spawned, without those of the JDK's shared services. */
+  /**
+   * Returns the threads of the group that were not started through {@link #spawn}, except for
+   * threads that the JDK shares.
+   */
   private List<Thread> others() {
     return threadsOf(group).stream()
         .filter(thread -> !spawned.contains(thread) && !finished.contains(thread))
@@ -121,14 +128,18 @@ final class TaskThreads {
     return Arrays.asList(all).subList(0, count);
   }
 
-  /** The runtime of {@code task} is closed while threads live; see {@link #predecessorOf}. */
+  /**
+   * Marks the thread group as abandoned, so that {@link #predecessorOf} can find its threads later.
+   * Called when the runtime is closed while threads of the task are still running.
+   */
   void leaveBehind(Task task) {
     group.remnant = new Remnant(task, this);
   }
 
   /**
-   * An earlier task of the same slot whose threads still work in this JVM, although its node was
-   * halted or closed. No manager can know of it.
+   * Finds an earlier task of the same slot whose threads are still working in this JVM, although
+   * its node was halted or closed. The managers cannot know about such a task, so a fenced task has
+   * to check for it locally.
    */
   static Optional<TaskId> predecessorOf(Task task) {
     ThreadGroup root = Thread.currentThread().getThreadGroup();
@@ -149,19 +160,20 @@ final class TaskThreads {
 
   private record Remnant(Task task, TaskThreads threads) {}
 
-  /** Threads that have done their work and may not have died yet. */
+  /** Returns the spawned threads that have finished their work but may not have terminated yet. */
   synchronized List<Thread> dying() {
     return List.copyOf(finished);
   }
 
-  /** How many threads it has. */
+  /** Returns the number of live threads in the task's group, without those that the JDK shares. */
   synchronized int count() {
     return spawned.size() + others().size();
   }
 
   /**
-   * The CPU time used so far. The JVM forgets that of a thread when it ends, so a thread that was
-   * not spawned then counts with what it had used at the last call.
+   * Returns the CPU time that the task's threads have used, in nanoseconds. The JVM discards the
+   * CPU time of a thread when it ends, so an ended thread that was not started through {@link
+   * #spawn} counts with its value from the previous call.
    */
   synchronized long cpuNanos() {
     Map<Long, Long> before = new HashMap<>(measured);
@@ -182,8 +194,9 @@ final class TaskThreads {
   }
 
   /**
-   * It is never destroyed, because a thread factory that outlives the task may still use it. Java
-   * 17 keeps such a group for ever, so it refers to a task only if that is left behind.
+   * The thread group of one task. The group is never destroyed, because a thread factory that
+   * outlives the task may still use it. Java 17 never collects such a group, so the group refers to
+   * its task only if the task has been abandoned.
    */
   private static final class Group extends ThreadGroup {
     private volatile @Nullable Remnant remnant;

@@ -18,18 +18,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends the threads of a task: closes what it owns, interrupts them, and waits until they are gone.
+ * Ends the threads of a task after its outcome has been decided. The teardown closes the task's
+ * resources, interrupts its threads, and waits until they have terminated.
  *
- * <p>Stop hooks that have not run are the last resort. They run only if threads remain, as those of
- * an executor do, for which an interrupt is no reason to end.
+ * <p>Stop hooks that have not run yet are the last resort. They run only if threads remain, such as
+ * the workers of an executor, which an interrupt does not end.
  */
 final class Teardown {
   private static final Logger LOG = LoggerFactory.getLogger(Teardown.class);
 
-  /** How long threads may take to end before they are reported. */
+  /** How long the task's threads may take to end before they are reported as lingering. */
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /** How long idle threads may take to end by themselves, as those of a closed executor do. */
+  /**
+   * How long to wait for idle threads to end on their own, as the workers of a closed executor do.
+   */
   private static final Duration SETTLING = Duration.ofMillis(50);
 
   private static final long MAX_PAUSE_MILLIS = 250;
@@ -42,7 +45,10 @@ final class Teardown {
   private final Belongings belongings;
   private final List<Runnable> hooks = new ArrayList<>();
 
-  /** Threads that run hooks or close resources; only a kill cuts them short. */
+  /**
+   * The threads that run stop hooks or close resources. They are interrupted only if the task is
+   * killed.
+   */
   private final Set<Thread> cleaners = new HashSet<>();
 
   private volatile boolean killed;
@@ -55,12 +61,15 @@ final class Teardown {
     this.belongings = belongings;
   }
 
-  /** Adds a stop hook; false if it comes too late, and is left to the caller. */
+  /**
+   * Registers a stop hook. Returns false if the hooks have already been taken, in which case the
+   * caller must run the hook itself.
+   */
   synchronized boolean addHook(Runnable hook) {
     return !hooksTaken && hooks.add(hook);
   }
 
-  /** The stop hooks, for the one caller that is to run them. */
+  /** Removes and returns the registered stop hooks, so that exactly one caller runs them. */
   synchronized List<Runnable> takeHooks() {
     List<Runnable> taken = List.copyOf(hooks);
     hooks.clear();
@@ -68,7 +77,10 @@ final class Teardown {
     return taken;
   }
 
-  /** Runs code that cleans up on a thread of the task, because it may block like any other. */
+  /**
+   * Runs cleanup code on a new thread of the task, because such code may block like any other code
+   * of the task.
+   */
   Thread clean(Runnable work) {
     synchronized (cleaners) {
       Thread thread = threads.spawn(work);
@@ -77,14 +89,14 @@ final class Teardown {
     }
   }
 
-  /** Whether a thread was started by {@link #clean}. */
+  /** Checks whether a thread was started by {@link #clean}. */
   boolean cleans(Thread thread) {
     synchronized (cleaners) {
       return cleaners.contains(thread);
     }
   }
 
-  /** The task gets no more time to clean up. */
+  /** Marks the task as killed, so that the teardown also interrupts its cleanup threads. */
   void kill() {
     killed = true;
   }
@@ -94,13 +106,14 @@ final class Teardown {
   }
 
   /**
-   * Blocks until no thread works for the task any more.
+   * Performs the teardown, and blocks until no thread works for the task any more.
    *
-   * @param lingering hears which threads keep the task from ending, when that takes long
+   * @param lingering receives a description of the threads that keep the task from ending, if they
+   *     take longer than {@link #TIMEOUT}
    */
   void run(Consumer<String> lingering) throws InterruptedException {
     MonotonicTime begin = MonotonicTime.now(time);
-    threads.cpuNanos(); // notes the time of threads that are about to end
+    threads.cpuNanos(); // Record the CPU time of the threads before they end.
     if (belongings.seal()) {
       Thread closing = clean(belongings::closeAll);
       closing.join(killed ? SETTLING.toMillis() : TIMEOUT.toMillis());
@@ -183,7 +196,10 @@ final class Teardown {
     }
   }
 
-  /** What keeps the task from ending now, with stacks; empty if nothing does. */
+  /**
+   * Describes the threads (with their stacks) and executors that keep the task from ending, or
+   * returns an empty string if there are none.
+   */
   String describe() {
     return describe(threads.census().working(), belongings.busyExecutors());
   }
@@ -205,7 +221,8 @@ final class Teardown {
             ? " (pass its executor to JvmTask.own, or cancel its timer)"
             : "";
     StackTraceElement[] stack = thread.getStackTrace();
-    // Below a blocking call lie many frames of the JDK; the caller says more than all of them.
+    // A blocked thread's top frames are mostly JDK code, so show the frames around the first caller
+    // outside the JDK.
     int caller = 0;
     while (caller < stack.length && "java.base".equals(stack[caller].getModuleName())) {
       caller++;

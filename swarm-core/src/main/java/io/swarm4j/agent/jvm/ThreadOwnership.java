@@ -9,15 +9,19 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether a thread that a task has started works for that task.
+ * Decides whether a thread that a task has started indirectly, without {@code spawn}, belongs to
+ * that task.
  *
- * <p>Applications, libraries and the JDK start shared threads on first use, from whichever thread
- * calls them. These must outlive the task, so as a rule no such thread is the task's. A fence is
- * worth more than that: a named daemon belongs to a fenced task while it runs the task's code, and
- * any other thread unless it is a worker with nothing to do.
+ * <p>Applications, libraries and the JDK start shared threads lazily, from whichever thread uses
+ * them first. Such threads must outlive the task, so normally no indirectly started thread belongs
+ * to the task.
+ *
+ * <p>A fenced task is the exception, because its work must never overlap with that of its
+ * successor. A named daemon thread belongs to a fenced task while it runs the task's code. Any
+ * other thread belongs to the task unless it is an idle worker of an executor or timer.
  */
 final class ThreadOwnership {
-  /** Threads of the JDK that run callbacks of all parts of the program. */
+  /** The name prefixes of JDK threads that run callbacks for all parts of the program. */
   private static final List<String> SHARED =
       List.of(
           "ForkJoinPool.commonPool",
@@ -36,8 +40,8 @@ final class ThreadOwnership {
   private final boolean fenced;
 
   /**
-   * For a task whose code is the classes that share the first two parts of their package, such as
-   * {@code com.acme}, with one of {@code entryPoints}.
+   * Creates the rules for one task. A class counts as the task's code if the first two segments of
+   * its package, such as {@code com.acme}, match those of one of the {@code entryPoints}.
    */
   ThreadOwnership(Collection<?> entryPoints, boolean fenced) {
     this.fenced = fenced;
@@ -53,12 +57,15 @@ final class ThreadOwnership {
     return className.substring(0, Math.max(0, second < 0 ? first : second));
   }
 
-  /** Whether a thread is never a task's, whatever it runs. */
+  /** Checks whether a thread is shared by the whole JVM, and therefore never belongs to a task. */
   static boolean servesTheJvm(Thread thread) {
     return SHARED.stream().anyMatch(thread.getName()::startsWith);
   }
 
-  /** Whether a thread does work of the task now, or waits for the time to do some. */
+  /**
+   * Checks whether a thread is doing work for the task, or is waiting to run scheduled work. Always
+   * returns false if the task is not fenced.
+   */
   boolean worksForTheTask(Thread thread) {
     if (!fenced) {
       return false;
@@ -69,12 +76,15 @@ final class ThreadOwnership {
     }
     Thread.State state = thread.getState();
     if (has(stack, DELAYS, "take") || waitsInTimer(stack)) {
-      return state != Thread.State.WAITING; // a timed wait is one for scheduled work
+      return state != Thread.State.WAITING; // A timed wait means that work is scheduled.
     }
     return state != Thread.State.TERMINATED && !has(stack, POOL, "getTask");
   }
 
-  /** Whether a thread belongs to an executor or timer, which an interrupt does not end. */
+  /**
+   * Checks whether a thread is an executor or timer thread that is waiting for work. An interrupt
+   * does not end such a thread.
+   */
   static boolean waitsForWork(Thread thread) {
     StackTraceElement[] stack = thread.getStackTrace();
     return has(stack, POOL, "getTask") || waitsInTimer(stack);

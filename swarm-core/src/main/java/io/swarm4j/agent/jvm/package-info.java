@@ -1,11 +1,12 @@
 /**
- * A runtime whose images are Java code: for tests, for embedding, for the first run.
+ * A runtime whose images are Java code, for tests, for embedding, and for trying out a swarm
+ * without a container engine.
  *
- * <p>Register code under image names in {@link io.swarm4j.agent.jvm.JvmImages}, hand them to a
- * {@link io.swarm4j.agent.jvm.JvmRuntime}, and services can be made of them. Each task has a
- * thread, an address, a log, secrets and a stop signal of its own, all of them reached through
- * {@link io.swarm4j.agent.jvm.JvmTask}. What tasks share is the JVM: heap, system properties, and
- * whatever static state the code has.
+ * <p>Start with {@link io.swarm4j.agent.jvm.JvmTask}, through which each task gets its own threads,
+ * address, log, secrets and stop signal. {@link io.swarm4j.agent.jvm.JvmImages} registers code
+ * under the image names that services refer to, and {@link io.swarm4j.agent.jvm.JvmRuntime} runs
+ * that code. All tasks share the JVM, including its heap, its system properties and any static
+ * state of the code.
  */
 @NullMarked
 package io.swarm4j.agent.jvm;
