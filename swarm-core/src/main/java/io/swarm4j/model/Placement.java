@@ -10,18 +10,21 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes a task may run on.
+ * The rules that decide on which nodes the tasks of a service may run. All lists are empty by
+ * default. See {@code docs/placement.md} in the manual.
  *
- * @param constraints conditions on a node, which must all hold
- * @param preferences node attributes; tasks are spread over their values, the first preference
- *     first
- * @param maxReplicasPerNode maximum number of tasks of the service on one node; 0 for no limit
- * @param platforms platforms the image runs on; empty for any
- * @param affinities services whose tasks are to be near or apart
- * @param topology how the tasks may be distributed over the values of node attributes
- * @param wishes conditions on a node that are preferred to hold
- * @param priority how important the tasks are, from -1000 to 1000: where a positive one finds no
- *     room, tasks of lower priority make some
+ * @param constraints the conditions that a node must satisfy, all of which must hold
+ * @param preferences the node labels over whose values the tasks are spread evenly, in order of
+ *     precedence
+ * @param maxReplicasPerNode the maximum number of the service's tasks on one node, or 0 for no
+ *     limit
+ * @param platforms the platforms that the image supports, or an empty list for any platform
+ * @param affinities the rules that keep tasks near to or apart from the tasks of a service
+ * @param topology the limits on how tasks are distributed over the values of node attributes, such
+ *     as zones
+ * @param wishes the conditions that the scheduler prefers a node to satisfy, but does not require
+ * @param priority the scheduling priority, from -1000 to 1000. If a task with a positive priority
+ *     fits on no node, tasks of lower priority are preempted to make room. The default is 0
  */
 @RecordBuilder
 public record Placement(
@@ -37,10 +40,21 @@ public record Placement(
 
   private static final int MAX_PRIORITY = 1000;
 
-  /** Any node. */
+  /** The default placement, which allows any node. */
   public static final Placement ANYWHERE = new Placement(List.of(), List.of(), 0, List.of());
 
-  /** Without regard to other tasks, and without wishes beyond spreading. */
+  /**
+   * Creates a placement with priority 0 and without affinities, topology limits or soft
+   * constraints.
+   *
+   * @param constraints the conditions that a node must satisfy, all of which must hold
+   * @param preferences the node labels over whose values the tasks are spread evenly, in order of
+   *     precedence
+   * @param maxReplicasPerNode the maximum number of the service's tasks on one node, or 0 for no
+   *     limit
+   * @param platforms the platforms that the image supports, or an empty list for any platform
+   * @throws InvalidSpecException if {@code maxReplicasPerNode} is negative
+   */
   public Placement(
       List<Constraint> constraints,
       List<SpreadPreference> preferences,
@@ -57,6 +71,23 @@ public record Placement(
         0);
   }
 
+  /**
+   * Creates and validates placement rules. Null lists are treated as empty.
+   *
+   * @param constraints the conditions that a node must satisfy, all of which must hold
+   * @param preferences the node labels over whose values the tasks are spread evenly, in order of
+   *     precedence
+   * @param maxReplicasPerNode the maximum number of the service's tasks on one node, or 0 for no
+   *     limit
+   * @param platforms the platforms that the image supports, or an empty list for any platform
+   * @param affinities the rules that keep tasks near to or apart from the tasks of a service
+   * @param topology the limits on how tasks are distributed over the values of node attributes,
+   *     such as zones
+   * @param wishes the conditions that the scheduler prefers a node to satisfy, but does not require
+   * @param priority the scheduling priority, from -1000 to 1000
+   * @throws InvalidSpecException if a number is out of range, or two required affinity rules
+   *     contradict each other
+   */
   public Placement {
     constraints = Copies.list(constraints);
     preferences = Copies.list(preferences);
@@ -81,19 +112,27 @@ public record Placement(
   }
 
   /**
-   * Only nodes that satisfy all of {@code constraints}, each such as {@code node.role==manager}.
+   * {@return a placement that allows only the nodes that satisfy all of the given constraints}
+   *
+   * @param constraints expressions such as {@code node.role==manager}
+   * @throws InvalidSpecException if an expression is malformed
    */
   public static Placement constrained(String... constraints) {
     return new Placement(
         List.of(constraints).stream().map(Constraint::parse).toList(), List.of(), 0, List.of());
   }
 
-  /** Whether where a task goes depends on more than nodes, their resources and spreading. */
+  /** {@return whether this placement has any affinities, topology limits or soft constraints} */
   public boolean hasRules() {
     return !affinities.isEmpty() || !topology.isEmpty() || !wishes.isEmpty();
   }
 
-  /** What the author of a service should know of rules about services that do not exist. */
+  /**
+   * {@return a warning for each affinity rule that refers to a service that does not exist}
+   *
+   * @param service the name of the service that has this placement
+   * @param exists a predicate that tests whether a service with a given name exists
+   */
   public List<String> unknownServices(String service, Predicate<String> exists) {
     return affinities.stream()
         .filter(rule -> !rule.service().equalsIgnoreCase(service) && !exists.test(rule.service()))
@@ -109,7 +148,12 @@ public record Placement(
         .toList();
   }
 
-  /** Whether it demands something with regard to other tasks that another placement does not. */
+  /**
+   * {@return whether this placement has a required affinity rule or topology limit that another
+   * placement lacks}
+   *
+   * @param other the placement to compare with
+   */
   public boolean demandsMoreThan(Placement other) {
     Set<Affinity> otherRules = new HashSet<>(other.affinities);
     Set<TopologyLimit> otherLimits = new HashSet<>(other.topology);
@@ -117,7 +161,12 @@ public record Placement(
         || topology.stream().anyMatch(limit -> limit.isRequired() && !otherLimits.contains(limit));
   }
 
-  /** Whether a node satisfies all constraints, and is open to services with such. */
+  /**
+   * {@return whether the node satisfies all constraints, and its pool admits tasks with these
+   * constraints} Other rules and the node's free resources are not considered.
+   *
+   * @param node the node to test
+   */
   public boolean allows(Node node) {
     for (Constraint constraint : constraints) {
       if (!constraint.matches(node)) {
@@ -128,15 +177,22 @@ public record Placement(
   }
 
   /**
-   * Spread over the values of a node attribute. Tasks are spread over nodes anyway: an attribute
-   * that is no label, such as {@code node.id}, has no effect.
+   * Spreads the tasks of a service evenly over the values of a node label, such as a zone. An
+   * attribute that is not a label, such as {@code node.id}, has no effect, because tasks are always
+   * spread over nodes.
    *
-   * @param descriptor {@code node.labels.<key>} or {@code engine.labels.<key>}
+   * @param descriptor the label, as {@code node.labels.<key>} or {@code engine.labels.<key>}
    */
   public record SpreadPreference(String descriptor) {
     private static final Pattern LABEL =
         Pattern.compile("(node|engine)\\.labels\\..+", Pattern.CASE_INSENSITIVE);
 
+    /**
+     * Creates a spread preference.
+     *
+     * @param descriptor the label, as {@code node.labels.<key>} or {@code engine.labels.<key>}
+     * @throws InvalidSpecException if the descriptor is blank
+     */
     public SpreadPreference {
       Check.of("SpreadPreference")
           .that(
@@ -148,27 +204,35 @@ public record Placement(
           .orThrow();
     }
 
-    /** Whether it changes where tasks run. */
+    /**
+     * {@return whether this preference names a node label or engine label, and therefore affects
+     * scheduling}
+     */
     public boolean hasEffect() {
       return LABEL.matcher(descriptor).matches();
     }
   }
 
   /**
-   * Operating system and processor architecture; an empty component matches any.
+   * An operating system and processor architecture. An empty component matches any value.
    *
-   * @param os such as {@code linux}
-   * @param architecture such as {@code amd64}; {@code x86_64} and {@code aarch64} are synonyms of
-   *     amd64 and arm64
+   * @param os the operating system, such as {@code linux}
+   * @param architecture the architecture, such as {@code amd64}. The names {@code x86_64} and
+   *     {@code aarch64} are synonyms of {@code amd64} and {@code arm64}
    */
   public record Platform(String os, String architecture) {
 
-    /** The same under the names that images use, such as {@code amd64}. */
+    /**
+     * {@return this platform with the names that container images use, such as {@code amd64} for
+     * {@code x86_64}}
+     */
     public Platform ofImages() {
       return new Platform(os.toLowerCase(Locale.ROOT), imageArchitecture(architecture));
     }
 
-    /** The name of the architecture in {@code uname -m}, such as {@code x86_64}. */
+    /**
+     * {@return the name of the architecture as {@code uname -m} prints it, such as {@code x86_64}}
+     */
     public String machine() {
       String name = imageArchitecture(architecture);
       return switch (name) {
@@ -180,7 +244,13 @@ public record Placement(
       };
     }
 
-    /** The name that images use for an architecture. */
+    /**
+     * {@return the name that container images use for an architecture, such as {@code arm64} for
+     * {@code aarch64}}
+     *
+     * @param name any common name of the architecture. An unknown name is only converted to lower
+     *     case
+     */
     public static String imageArchitecture(String name) {
       String lower = name.toLowerCase(Locale.ROOT);
       return switch (lower) {

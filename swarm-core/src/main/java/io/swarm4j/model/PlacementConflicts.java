@@ -7,11 +7,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Finds rules of placement that no swarm can keep together, whatever its nodes are. */
+/**
+ * Detects placement rules that contradict each other, so that no set of nodes could satisfy them.
+ */
 final class PlacementConflicts {
   private PlacementConflicts() {}
 
-  /** Tasks that would have to be near to and apart from the same ones. */
+  /**
+   * Records a fault for each required {@code apart} rule that contradicts a required {@code near}
+   * rule for the same service.
+   */
   static void find(Check check, List<Affinity> affinities) {
     Map<List<String>, Affinity> nears = new HashMap<>();
     for (Affinity rule : affinities) {
@@ -21,7 +26,9 @@ final class PlacementConflicts {
     }
     for (int i = 0; i < affinities.size() && !nears.isEmpty(); i++) {
       Affinity apart = affinities.get(i);
-      Affinity near = // tasks on one node share every attribute
+      // A near rule for the same node conflicts with every apart rule, because tasks on one node
+      // share all attributes.
+      Affinity near =
           nears.getOrDefault(
               key(apart.service(), apart.attribute()),
               nears.get(key(apart.service(), NodeAttribute.NODE)));
@@ -45,7 +52,10 @@ final class PlacementConflicts {
     return attribute.equalsIgnoreCase(NodeAttribute.NODE);
   }
 
-  /** Rules for its own tasks that the number of them does not go with. */
+  /**
+   * Records a fault for each required rule about the service's own tasks that its mode or replica
+   * count makes impossible to satisfy.
+   */
   static void find(Check check, String service, ServiceMode mode, Placement placement) {
     if (!placement.hasRules()) {
       return;
@@ -101,7 +111,10 @@ final class PlacementConflicts {
     }
   }
 
-  /** For each attribute, a limit that all tasks exceed if they share its value. */
+  /**
+   * Returns, for each attribute, a required topology limit that would be exceeded if all replicas
+   * ran on nodes with the same value of that attribute.
+   */
   private static Map<String, TopologyLimit> exceeded(Placement placement, int replicas) {
     Map<String, TopologyLimit> exceeded = new HashMap<>();
     for (TopologyLimit limit : placement.topology()) {

@@ -10,23 +10,35 @@ import java.util.StringJoiner;
 import java.util.function.Function;
 
 /**
- * Rules of placement as labels of a service, for programs that know no other way to say them, such
- * as the docker CLI. A label holds several rules with commas between them.
+ * Converts between placement rules and service labels, for clients such as the docker CLI that have
+ * no other way to express these rules. One label can hold several rules, separated by commas.
  */
 public final class PlacementLabels {
-  /** Services to be near, such as {@code db by=node.labels.zone}. */
+  /**
+   * The service label for rules that keep tasks near another service, such as {@code db
+   * by=node.labels.zone}.
+   */
   public static final String NEAR = "swarm4j.placement.near";
 
-  /** Services to be apart from, such as {@code web weight=50}. */
+  /**
+   * The service label for rules that keep tasks apart from a service, such as {@code web
+   * weight=50}.
+   */
   public static final String APART = "swarm4j.placement.apart";
 
-  /** Limits for the values of node attributes, such as {@code node.labels.zone skew=1}. */
+  /**
+   * The service label for {@linkplain TopologyLimit topology limits}, such as {@code
+   * node.labels.zone skew=1}.
+   */
   public static final String TOPOLOGY = "swarm4j.placement.topology";
 
-  /** Conditions that are preferred to hold, such as {@code node.labels.disk==ssd weight=20}. */
+  /**
+   * The service label for {@linkplain SoftConstraint soft constraints}, such as {@code
+   * node.labels.disk==ssd weight=20}.
+   */
   public static final String PREFER = "swarm4j.placement.prefer";
 
-  /** How important the tasks are, from -1000 to 1000. */
+  /** The service label for the scheduling priority, which is a number from -1000 to 1000. */
   public static final String PRIORITY = "swarm4j.placement.priority";
 
   private static final String PREFIX = "swarm4j.placement.";
@@ -43,7 +55,11 @@ public final class PlacementLabels {
         .orElse("");
   }
 
-  /** The labels that are no rules. */
+  /**
+   * {@return a copy of the labels without those that start with {@code swarm4j.placement.}}
+   *
+   * @param labels the labels of a service
+   */
   public static Map<String, String> others(Map<String, String> labels) {
     Map<String, String> others = new LinkedHashMap<>(labels);
     others.keySet().removeIf(key -> key.startsWith(PREFIX));
@@ -51,9 +67,13 @@ public final class PlacementLabels {
   }
 
   /**
-   * A placement with the rules that the labels hold added to its own.
+   * {@return a copy of the placement to which the rules in the labels are added} A priority label
+   * replaces the placement's priority.
    *
-   * @throws InvalidSpecException if one is malformed, or its label is not known
+   * @param placement the placement to extend
+   * @param labels the labels of the service
+   * @throws InvalidSpecException if a rule is malformed, or a label with the prefix {@code
+   *     swarm4j.placement.} is unknown
    */
   public static Placement read(Placement placement, Map<String, String> labels) {
     List<Affinity> affinities = new ArrayList<>(placement.affinities());
@@ -92,9 +112,12 @@ public final class PlacementLabels {
   }
 
   /**
-   * Reads a priority.
+   * Parses a scheduling priority. The range is checked later, when the {@link Placement} is
+   * created.
    *
-   * @throws InvalidSpecException if it is no number
+   * @param text an integer of up to four digits
+   * @return the priority
+   * @throws InvalidSpecException if the text is not such an integer
    */
   public static int priority(String text) {
     if (!text.matches("-?[0-9]{1,4}")) {
@@ -115,7 +138,12 @@ public final class PlacementLabels {
     }
   }
 
-  /** The rules of a placement as labels. */
+  /**
+   * {@return the labels that express a placement's affinities, topology limits, soft constraints
+   * and priority}
+   *
+   * @param placement the placement to convert
+   */
   public static Map<String, String> write(Placement placement) {
     Map<String, String> labels = new LinkedHashMap<>();
     Map<String, StringJoiner> rules = new LinkedHashMap<>();

@@ -3,14 +3,17 @@ package io.swarm4j.model;
 import java.util.List;
 
 /**
- * A published port.
+ * A port that a service publishes on the nodes of the swarm. See {@code docs/networking.md} in the
+ * manual.
  *
- * @param name free text, may be empty
- * @param protocol transport protocol
- * @param target port that the task listens on
- * @param published port that clients use; 0 for the next free one of the dynamic range
- * @param publishMode where it is open
- * @param bind addresses or interfaces on which it is open; empty for all addresses of the node
+ * @param name a descriptive name, which may be empty
+ * @param protocol the transport protocol; null means TCP
+ * @param target the port on which the tasks listen, from 1 to 65535
+ * @param published the port to which clients connect, or 0 to allocate a free port from the dynamic
+ *     range
+ * @param publishMode the nodes on which the port is open; null means {@link PublishMode#INGRESS}
+ * @param bind the IP addresses or interface names on which the port is open, or an empty list for
+ *     all addresses of the node
  */
 public record PortSpec(
     String name,
@@ -20,21 +23,43 @@ public record PortSpec(
     PublishMode publishMode,
     List<String> bind) {
 
-  /** Transport protocols. */
+  /** The transport protocol of a published port. */
   public enum Protocol {
+    /** The Transmission Control Protocol, which is the default. */
     TCP,
+    /** The User Datagram Protocol. */
     UDP,
+    /** The Stream Control Transmission Protocol, which only the kernel data plane supports. */
     SCTP
   }
 
-  /** Where a published port is open. */
+  /** Specifies on which nodes a published port is open. */
   public enum PublishMode {
-    /** On every node, balanced over all tasks. */
+    /**
+     * The port is open on every node, and connections are balanced across all tasks of the service.
+     */
     INGRESS,
-    /** On the task's node only, for that task only. */
+    /**
+     * The port is open only on the nodes that run a task, and connections go to the task on that
+     * node.
+     */
     HOST
   }
 
+  /**
+   * Creates and validates a published port.
+   *
+   * @param name a descriptive name, which may be empty
+   * @param protocol the transport protocol; null means TCP
+   * @param target the port on which the tasks listen, from 1 to 65535
+   * @param published the port to which clients connect, or 0 to allocate a free port from the
+   *     dynamic range
+   * @param publishMode the nodes on which the port is open; null means {@link PublishMode#INGRESS}
+   * @param bind the IP addresses or interface names on which the port is open, or an empty list for
+   *     all addresses of the node
+   * @throws InvalidSpecException if a port number is out of range, or an entry of {@code bind} is
+   *     neither an address nor an interface name
+   */
   public PortSpec {
     name = Copies.or(name, "");
     protocol = Copies.or(protocol, Protocol.TCP);
@@ -54,10 +79,10 @@ public record PortSpec(
         .orThrow();
   }
 
-  /** Whether {@code bind} is that of an address or, in form, that of an interface. */
+  /** Returns whether the text is an IP address or a syntactically valid interface name. */
   private static boolean isPlace(String bind) {
     if (bind.indexOf(':') < 0 && !bind.matches("[0-9.]+")) {
-      return bind.matches("[^\\s/]{1,15}"); // what Linux takes as a name
+      return bind.matches("[^\\s/]{1,15}"); // These are the interface names that Linux accepts.
     }
     try {
       return !Ip.parse(bind).toString().isEmpty();
@@ -66,17 +91,34 @@ public record PortSpec(
     }
   }
 
-  /** TCP, on every node. */
+  /**
+   * {@return a TCP port that is open on every node and balanced across all tasks}
+   *
+   * @param published the port to which clients connect, or 0 to allocate a free port
+   * @param target the port on which the tasks listen
+   * @throws InvalidSpecException if a port number is out of range
+   */
   public static PortSpec ingress(int published, int target) {
     return new PortSpec("", Protocol.TCP, target, published, PublishMode.INGRESS, List.of());
   }
 
-  /** TCP, on the task's node. */
+  /**
+   * {@return a TCP port that is open only on the node of each task}
+   *
+   * @param published the port to which clients connect, or 0 to allocate a free port
+   * @param target the port on which the task listens
+   * @throws InvalidSpecException if a port number is out of range
+   */
   public static PortSpec host(int published, int target) {
     return new PortSpec("", Protocol.TCP, target, published, PublishMode.HOST, List.of());
   }
 
-  /** The same with the published port filled in. */
+  /**
+   * {@return a copy of this spec with the given published port}
+   *
+   * @param port the port to which clients connect
+   * @throws InvalidSpecException if the port number is out of range
+   */
   public PortSpec withPublished(int port) {
     return new PortSpec(name, protocol, target, port, publishMode, bind);
   }

@@ -3,14 +3,15 @@ package io.swarm4j.model;
 import java.util.List;
 
 /**
- * Special rights of a task, if the admission policy of its node allows them.
+ * The privileges that a task requests beyond those of an ordinary container. The admission policy
+ * must allow them.
  *
- * @param privileged all rights of the host
- * @param capabilitiesAdd capabilities such as {@code NET_ADMIN} that are added
- * @param capabilitiesDrop capabilities that are removed
- * @param devices host devices {@code /dev/x[:/dev/y[:rwm]]} that are passed through
- * @param securityOptions other security options, in the notation of container engines: {@code
- *     no-new-privileges=true}, {@code seccomp=unconfined}, {@code apparmor=unconfined}, {@code
+ * @param privileged whether the task runs in privileged mode, with full access to the host
+ * @param capabilitiesAdd the Linux capabilities to add, such as {@code NET_ADMIN}
+ * @param capabilitiesDrop the Linux capabilities to drop
+ * @param devices the host devices to pass through, each in the form {@code /dev/x[:/dev/y[:rwm]]}
+ * @param securityOptions security options in the notation of container engines. Examples are {@code
+ *     no-new-privileges=true}, {@code seccomp=unconfined}, {@code apparmor=unconfined} and {@code
  *     label=disable}
  */
 public record Privileges(
@@ -20,10 +21,17 @@ public record Privileges(
     List<String> devices,
     @SinceLevel(2) List<String> securityOptions) {
 
-  /** An ordinary task. */
+  /** The default, which requests no additional privileges. */
   public static final Privileges NONE = new Privileges(false, List.of(), List.of(), List.of());
 
-  /** Without security options. */
+  /**
+   * Creates a set of privileges without security options.
+   *
+   * @param privileged whether the task runs in privileged mode, with full access to the host
+   * @param capabilitiesAdd the Linux capabilities to add, such as {@code NET_ADMIN}
+   * @param capabilitiesDrop the Linux capabilities to drop
+   * @param devices the host devices to pass through, each in the form {@code /dev/x[:/dev/y[:rwm]]}
+   */
   public Privileges(
       boolean privileged,
       List<String> capabilitiesAdd,
@@ -32,6 +40,15 @@ public record Privileges(
     this(privileged, capabilitiesAdd, capabilitiesDrop, devices, List.of());
   }
 
+  /**
+   * Creates a set of privileges. Null lists are treated as empty.
+   *
+   * @param privileged whether the task runs in privileged mode, with full access to the host
+   * @param capabilitiesAdd the Linux capabilities to add, such as {@code NET_ADMIN}
+   * @param capabilitiesDrop the Linux capabilities to drop
+   * @param devices the host devices to pass through, each in the form {@code /dev/x[:/dev/y[:rwm]]}
+   * @param securityOptions security options in the notation of container engines
+   */
   public Privileges {
     capabilitiesAdd = Copies.list(capabilitiesAdd);
     capabilitiesDrop = Copies.list(capabilitiesDrop);

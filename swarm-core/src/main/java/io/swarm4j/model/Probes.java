@@ -3,11 +3,15 @@ package io.swarm4j.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Separate health checks for start, traffic and restart.
+ * Separate startup, readiness and liveness checks for a task. See {@code docs/health.md} in the
+ * manual.
  *
- * @param startup whether the task has started; the other checks wait for its first success
- * @param readiness whether the task gets traffic; a failure stops the traffic, not the task
- * @param liveness whether the task still works; a failure replaces the task
+ * @param startup the check that tests whether the task has started, or null for none. The other
+ *     checks wait for its first success
+ * @param readiness the check that decides whether the task receives traffic, or null for none. A
+ *     failure stops the traffic but not the task
+ * @param liveness the check that tests whether the task still works, or null for none. A failure
+ *     causes the task to be replaced
  */
 public record Probes(
     @Nullable HealthCheck startup,

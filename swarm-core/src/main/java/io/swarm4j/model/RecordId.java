@@ -25,7 +25,13 @@ public record RecordId(long hi, long lo) implements Id {
     return IdText.parse("RecordId", text, RecordId::new);
   }
 
-  /** The id of a record, whether it exists or not. */
+  /**
+   * {@return the id that a record with the given key has, whether or not the record exists}
+   *
+   * @param scope the name of the record's scope, or an empty string for the default scope
+   * @param kind the kind of the record
+   * @param name the name of the record
+   */
   public static RecordId of(String scope, String kind, String name) {
     byte[] key = (scope + "/" + kind + "/" + name).getBytes(StandardCharsets.UTF_8);
     try {

@@ -3,15 +3,18 @@ package io.swarm4j.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The limits of a task, and the resources that are reserved for it.
+ * The resource limits and reservations of a task.
  *
- * @param limits limits that the runtime enforces; null or a zero component for none
- * @param reservations resources that the scheduler reserves on the node; null for none
- * @param pidsLimit maximum number of processes; 0 for no limit
- * @param swapBytes swap space in addition to the memory limit, which it requires; {@link
- *     #UNLIMITED_SWAP} for no limit, null for the runtime's default
- * @param memorySwappiness how readily the kernel swaps the task's pages out, from 0 to 100; null
- *     for the host's setting
+ * @param limits the limits that the runtime enforces, or null for none. An amount of zero is
+ *     unlimited, and any other amount must be at least 0.001 CPU or 4 MiB
+ * @param reservations the resources that the scheduler reserves on the task's node, or null for
+ *     none. The same minimum amounts apply as for limits
+ * @param pidsLimit the maximum number of processes, or 0 for no limit
+ * @param swapBytes the swap space in bytes that the task may use beyond its memory limit, or null
+ *     for the runtime's default. It requires a memory limit, and {@link #UNLIMITED_SWAP} means no
+ *     limit
+ * @param memorySwappiness how readily the kernel swaps out the task's memory, from 0 to 100, or
+ *     null for the host's setting
  */
 public record ResourceRequirements(
     @Nullable Resources limits,
@@ -20,15 +23,29 @@ public record ResourceRequirements(
     @SinceLevel(3) @Nullable Long swapBytes,
     @SinceLevel(3) @Nullable Integer memorySwappiness) {
 
-  /** The value of {@link #swapBytes} for as much swap space as the host has. */
+  /** The value of {@link #swapBytes()} that lets a task use all of the host's swap space. */
   public static final long UNLIMITED_SWAP = -1;
 
-  /** No limits and no reservations. */
+  /** The default requirements, which have no limits and no reservations. */
   public static final ResourceRequirements NONE = new ResourceRequirements(null, null, 0);
 
   private static final long MIN_NANO_CPUS = 1_000_000; // 0.001 CPU
   private static final long MIN_MEMORY = 4L << 20;
 
+  /**
+   * Creates and validates resource requirements.
+   *
+   * @param limits the limits that the runtime enforces, or null for none
+   * @param reservations the resources that the scheduler reserves on the task's node, or null for
+   *     none
+   * @param pidsLimit the maximum number of processes, or 0 for no limit
+   * @param swapBytes the swap space in bytes that the task may use beyond its memory limit, or null
+   *     for the runtime's default
+   * @param memorySwappiness how readily the kernel swaps out the task's memory, from 0 to 100, or
+   *     null for the host's setting
+   * @throws InvalidSpecException if a value is out of range, or swap space is set without a memory
+   *     limit
+   */
   public ResourceRequirements {
     Check check = Check.of("ResourceRequirements");
     check.that(pidsLimit >= 0, "pidsLimit", pidsLimit, "0 or more");
@@ -51,21 +68,41 @@ public record ResourceRequirements(
     check.orThrow();
   }
 
-  /** Requirements that leave swapping to the runtime's defaults. */
+  /**
+   * Creates requirements that use the runtime's default swap settings.
+   *
+   * @param limits the limits that the runtime enforces, or null for none
+   * @param reservations the resources that the scheduler reserves on the task's node, or null for
+   *     none
+   * @param pidsLimit the maximum number of processes, or 0 for no limit
+   * @throws InvalidSpecException if a value is out of range
+   */
   public ResourceRequirements(
       @Nullable Resources limits, @Nullable Resources reservations, long pidsLimit) {
     this(limits, reservations, pidsLimit, null, null);
   }
 
-  /** The same requirements with other settings for swapping. */
+  /**
+   * {@return a copy of these requirements with the given swap settings}
+   *
+   * @param swapBytes the swap space in bytes beyond the memory limit, {@link #UNLIMITED_SWAP} for
+   *     no limit, or null for the runtime's default
+   * @param memorySwappiness how readily the kernel swaps out the task's memory, from 0 to 100, or
+   *     null for the host's setting
+   * @throws InvalidSpecException if a value is out of range, or swap space is set without a memory
+   *     limit
+   */
   public ResourceRequirements withSwap(
       @Nullable Long swapBytes, @Nullable Integer memorySwappiness) {
     return new ResourceRequirements(limits, reservations, pidsLimit, swapBytes, memorySwappiness);
   }
 
   /**
-   * The limit of memory and swap space together, as Docker Engines and control groups of version 1
-   * take it: {@link #UNLIMITED_SWAP} for no limit, and 0 if {@link #swapBytes} is not set.
+   * Returns the combined limit for memory and swap space, which is the form that the Docker Engine
+   * and cgroup v1 expect.
+   *
+   * @return the limit in bytes, {@link #UNLIMITED_SWAP} if swap space is unlimited, or 0 if {@link
+   *     #swapBytes()} is not set
    */
   public long memoryAndSwapBytes() {
     if (swapBytes == null || limits == null) {
@@ -91,7 +128,7 @@ public record ResourceRequirements(
     }
   }
 
-  /** The reserved resources, {@link Resources#NONE} if there are none. */
+  /** {@return the reserved resources, or {@link Resources#NONE} if there are no reservations} */
   public Resources reserved() {
     return Copies.or(reservations, Resources.NONE);
   }

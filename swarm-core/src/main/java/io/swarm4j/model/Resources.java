@@ -4,17 +4,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An amount of resources: what a node has, or what a task asks for.
+ * An amount of CPU, memory and user-defined resources that a node offers or a task requests.
  *
- * @param nanoCpus billionths of a CPU, 0 or more
- * @param memoryBytes bytes of memory, 0 or more
- * @param generic countable and named resources such as {@code gpu}
+ * @param nanoCpus the amount of CPU in billionths of a CPU, 0 or more
+ * @param memoryBytes the amount of memory in bytes, 0 or more
+ * @param generic the user-defined resources, such as GPUs
  */
 public record Resources(long nanoCpus, long memoryBytes, List<GenericResource> generic) {
 
-  /** No resources. */
+  /** An amount of zero for every resource. */
   public static final Resources NONE = new Resources(0, 0, List.of());
 
+  /**
+   * Creates and validates an amount of resources. A null list is treated as empty.
+   *
+   * @param nanoCpus the amount of CPU in billionths of a CPU, 0 or more
+   * @param memoryBytes the amount of memory in bytes, 0 or more
+   * @param generic the user-defined resources, such as GPUs
+   * @throws InvalidSpecException if the amount of CPU or memory is negative
+   */
   public Resources {
     generic = Copies.list(generic);
     Check.of("Resources")
@@ -23,12 +31,23 @@ public record Resources(long nanoCpus, long memoryBytes, List<GenericResource> g
         .orThrow();
   }
 
-  /** CPUs and memory only. */
+  /**
+   * {@return an amount of CPU and memory without user-defined resources}
+   *
+   * @param cpus the number of CPUs, such as 0.5
+   * @param memoryBytes the amount of memory in bytes
+   * @throws InvalidSpecException if either amount is negative
+   */
   public static Resources of(double cpus, long memoryBytes) {
     return new Resources(Math.round(cpus * 1e9), memoryBytes, List.of());
   }
 
-  /** Whether this is at least {@code wanted}; of a kind, named and countable units count alike. */
+  /**
+   * {@return whether this amount is at least as large as the given amount in every resource} Each
+   * named unit of a user-defined resource counts as one unit of its kind.
+   *
+   * @param wanted the requested resources
+   */
   public boolean holds(Resources wanted) {
     return nanoCpus >= wanted.nanoCpus
         && memoryBytes >= wanted.memoryBytes
@@ -44,7 +63,7 @@ public record Resources(long nanoCpus, long memoryBytes, List<GenericResource> g
         .sum();
   }
 
-  /** Whether this is nothing. */
+  /** {@return whether this amount has no CPU, no memory and no user-defined resources} */
   public boolean isNone() {
     return nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty();
   }

@@ -4,16 +4,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What became of one update or rollback; unlike {@link UpdateStatus} it outlives later changes.
+ * The history entry for one rolling update or rollback of a service. Unlike {@link UpdateStatus},
+ * it is kept when the service changes again.
  *
- * @param kind what it was
- * @param fromVersion version of the spec that was in force before
- * @param toVersion version of the spec that was rolled out
- * @param startedAt when it began
- * @param endedAt when it came to its outcome; null while it is in progress
- * @param outcome what became of it
- * @param cause why it was paused or failed; of a rollback that is in progress or ended well, why
- *     there was one; empty otherwise
+ * @param kind whether this was an update or a rollback
+ * @param fromVersion the version of the spec before the rollout
+ * @param toVersion the version of the spec that was rolled out
+ * @param startedAt the time at which the rollout started
+ * @param endedAt the time at which the rollout reached its outcome, or null while it is in progress
+ * @param outcome the result of the rollout
+ * @param cause the reason why the rollout paused or failed. For a rollback that is in progress or
+ *     has succeeded, this is the reason for the rollback. Otherwise it is empty
  */
 public record RolloutRecord(
     Kind kind,
@@ -24,36 +25,42 @@ public record RolloutRecord(
     Outcome outcome,
     String cause) {
 
-  /** What a roll-out was. */
+  /** Distinguishes updates from requested and automatic rollbacks. */
   public enum Kind {
-    /** To a spec that a user gave. */
+    /** An update to a spec that a user submitted. */
     UPDATE,
-    /** To the spec before, on request. */
+    /** A rollback to an earlier spec that a user requested. */
     ROLLBACK,
-    /** To the spec before, because an update failed. */
+    /** A rollback to an earlier spec that the swarm started because an update failed. */
     AUTOMATIC_ROLLBACK
   }
 
-  /** What became of a roll-out. */
+  /** The result of a rolling update or rollback. */
   public enum Outcome {
-    /** It is in progress. */
+    /** The rollout is in progress. */
     UNDER_WAY,
-    /** All tasks run the new spec. */
+    /** The rollout has finished, and all tasks run the new spec. */
     COMPLETED,
-    /** It failed and waits for a user to decide. */
+    /** The rollout failed and is paused until a user resumes or replaces it. */
     PAUSED,
-    /** It failed, and the spec before was brought back. */
+    /** The rollout failed, and the service was rolled back to an earlier spec. */
     FAILED,
-    /** Another change of the spec took its place. */
+    /** The spec changed again before the rollout finished. */
     SUPERSEDED
   }
 
-  /** The same with its outcome. */
+  /**
+   * {@return a copy of this record with the given outcome}
+   *
+   * @param newOutcome the result of the rollout
+   * @param at the time at which the rollout reached the outcome
+   * @param newCause the reason for the outcome, or an empty string
+   */
   public RolloutRecord ended(Outcome newOutcome, Instant at, String newCause) {
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, at, newOutcome, newCause);
   }
 
-  /** The same, resumed after a pause. */
+  /** {@return a copy of this record for a paused rollout that is in progress again} */
   public RolloutRecord resumed() {
     return new RolloutRecord(kind, fromVersion, toVersion, startedAt, null, Outcome.UNDER_WAY, "");
   }

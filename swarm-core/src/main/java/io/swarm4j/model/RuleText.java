@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A rule of placement as text: what it is about, then options, as in {@code db by=node.labels.zone
- * weight=50}.
+ * Parses the text form of a placement rule. The text consists of a subject followed by {@code
+ * key=value} options, as in {@code db by=node.labels.zone weight=50}.
  */
 final class RuleText {
   static final String WEIGHT = "weight";
@@ -25,10 +25,12 @@ final class RuleText {
   }
 
   /**
-   * Reads a text.
+   * Splits the text of a rule into its subject and its options.
    *
-   * @param example what is shown where it is malformed
-   * @throws InvalidSpecException if there is no subject, or an option is not known or stands twice
+   * @param type the path that faults report
+   * @param known the names of the permitted options
+   * @param example a valid rule to show in the error message
+   * @throws InvalidSpecException if the subject is missing, or an option is unknown or repeated
    */
   static RuleText parse(String type, String text, Set<String> known, String example) {
     List<String> words = new ArrayList<>(List.of(text.trim().split("\\s+")));
@@ -52,7 +54,10 @@ final class RuleText {
     return rule;
   }
 
-  /** The subject, where that is one word: more are rules that lack a comma between them. */
+  /**
+   * Returns the subject, and checks that it is a single word. Several words indicate that the user
+   * forgot the comma between two rules.
+   */
   String word() {
     if (subject.contains(" ")) {
       throw refused(text, "one rule, or commas between rules");
@@ -83,7 +88,10 @@ final class RuleText {
     return new InvalidSpecException(List.of(new Fault(Fault.Code.INVALID, type, value, accepted)));
   }
 
-  /** The text of an option, empty if it has its default. */
+  /**
+   * Formats an option as {@code key=value} with a leading space, or returns an empty string if the
+   * option has its default value.
+   */
   static String option(String key, Object value, Object standard) {
     return value.equals(standard) ? "" : " " + key + "=" + value;
   }

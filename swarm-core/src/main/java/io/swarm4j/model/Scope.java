@@ -6,19 +6,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a swarm that belongs to one tenant. Services, tasks, networks, secrets, configs and
- * volumes each belong to one scope, and names and references are resolved within it.
+ * The part of a swarm that belongs to one tenant. Every service, task, network, secret, config and
+ * volume belongs to one scope, and names are resolved within that scope. See {@code docs/scopes.md}
+ * in the manual.
  *
- * @param id its identity
- * @param meta version and times
- * @param name 1 to 32 lower-case letters, digits or {@code -}, not in the form of an id
- * @param quota what it may have at most
- * @param generation revision on which it was created; its history begins there
- * @param removed when it was removed; it keeps its name until everything that it had is gone
- * @param certificates those with which clients of the Engine API act in it
- * @param policy what its services may ask for; null if it has none of its own
- * @param featureLevel that of the swarm when it was created, which decides its defaults; 0 below 4
- * @param deletesData whether its removal deletes the data of its volumes
+ * @param id the id of the scope
+ * @param meta the version and timestamps of this object
+ * @param name the name of the scope. It has 1 to 32 lower-case letters, digits or hyphens, and must
+ *     not look like an id
+ * @param quota the resource limits of the scope; null means no limits
+ * @param generation the store revision at which the scope was created, which is where its history
+ *     begins
+ * @param removed the time at which the scope was removed, or null if it was not. A removed scope
+ *     keeps its name until all its objects are deleted
+ * @param certificates the certificates that give clients of the Engine API access to this scope
+ * @param policy the rules for the scope's services, or null if the scope has no policy of its own
+ * @param featureLevel the swarm's feature level when the scope was created, or 0 if that level was
+ *     below 4. It determines the scope's defaults
+ * @param deletesData whether removing the scope also deletes the data of its volumes
  */
 @SinceLevel(3)
 public record Scope(
@@ -39,9 +44,29 @@ public record Scope(
 
   private static final Pattern NAME = Pattern.compile("[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?");
 
-  /** Callers name their scope by either, so a name must never pass for the id of another. */
+  /**
+   * Matches names that look like an id. Callers may identify a scope by its name or its id, so a
+   * name must never be mistaken for the id of another scope.
+   */
   private static final Pattern LIKE_AN_ID = Pattern.compile("[a-z0-9]{25}");
 
+  /**
+   * Creates a scope and validates its name.
+   *
+   * @param id the id of the scope
+   * @param meta the version and timestamps of this object
+   * @param name the name of the scope
+   * @param quota the resource limits of the scope; null means no limits
+   * @param generation the store revision at which the scope was created, which is where its history
+   *     begins
+   * @param removed the time at which the scope was removed, or null if it was not
+   * @param certificates the certificates that give clients of the Engine API access to this scope
+   * @param policy the rules for the scope's services, or null if the scope has no policy of its own
+   * @param featureLevel the swarm's feature level when the scope was created, or 0 if that level
+   *     was below 4
+   * @param deletesData whether removing the scope also deletes the data of its volumes
+   * @throws InvalidSpecException if the name is malformed or could be mistaken for an id
+   */
   public Scope {
     meta = Copies.or(meta, Meta.NEW);
     quota = Copies.or(quota, ScopeQuota.NONE);
@@ -60,7 +85,19 @@ public record Scope(
         .orThrow();
   }
 
-  /** A scope as version 0.3.0 stored it. */
+  /**
+   * Creates a scope without a policy, in the form that version 0.3.0 stored.
+   *
+   * @param id the id of the scope
+   * @param meta the version and timestamps of this object
+   * @param name the name of the scope
+   * @param quota the resource limits of the scope; null means no limits
+   * @param generation the store revision at which the scope was created, which is where its history
+   *     begins
+   * @param removed the time at which the scope was removed, or null if it was not
+   * @param certificates the certificates that give clients of the Engine API access to this scope
+   * @throws InvalidSpecException if the name is malformed or could be mistaken for an id
+   */
   public Scope(
       ScopeId id,
       Meta meta,
@@ -72,7 +109,18 @@ public record Scope(
     this(id, meta, name, quota, generation, removed, certificates, null, 0, false);
   }
 
-  /** A scope without certificates. */
+  /**
+   * Creates a scope without client certificates or a policy.
+   *
+   * @param id the id of the scope
+   * @param meta the version and timestamps of this object
+   * @param name the name of the scope
+   * @param quota the resource limits of the scope; null means no limits
+   * @param generation the store revision at which the scope was created, which is where its history
+   *     begins
+   * @param removed the time at which the scope was removed, or null if it was not
+   * @throws InvalidSpecException if the name is malformed or could be mistaken for an id
+   */
   public Scope(
       ScopeId id,
       Meta meta,
@@ -83,7 +131,10 @@ public record Scope(
     this(id, meta, name, quota, generation, removed, List.of());
   }
 
-  /** Whether it was removed and only waits for its last objects to go. */
+  /**
+   * {@return whether this scope has been removed, and exists only until its remaining objects are
+   * deleted}
+   */
   public boolean isRemoved() {
     return removed != null;
   }
@@ -103,7 +154,11 @@ public record Scope(
         deletesData);
   }
 
-  /** The same with another quota. */
+  /**
+   * {@return a copy of this scope with the given quota}
+   *
+   * @param newQuota the new resource limits
+   */
   public Scope withQuota(ScopeQuota newQuota) {
     return new Scope(
         id,
@@ -118,13 +173,21 @@ public record Scope(
         deletesData);
   }
 
-  /** The same, removed at a time. */
+  /**
+   * {@return a copy of this scope that is marked as removed}
+   *
+   * @param at the time of the removal
+   */
   public Scope withRemoved(Instant at) {
     return new Scope(
         id, meta, name, quota, generation, at, certificates, policy, featureLevel, deletesData);
   }
 
-  /** The same with other certificates. */
+  /**
+   * {@return a copy of this scope with the given client certificates}
+   *
+   * @param newCertificates the certificates that replace the current ones
+   */
   public Scope withCertificates(List<ClientCertificate> newCertificates) {
     return new Scope(
         id,
@@ -139,7 +202,11 @@ public record Scope(
         deletesData);
   }
 
-  /** The same with another policy. */
+  /**
+   * {@return a copy of this scope with the given policy}
+   *
+   * @param newPolicy the new rules for the scope's services
+   */
   public Scope withPolicy(ScopePolicy newPolicy) {
     return new Scope(
         id,
@@ -154,7 +221,7 @@ public record Scope(
         deletesData);
   }
 
-  /** The same, whose removal deletes the data of its volumes. */
+  /** {@return a copy of this scope whose removal also deletes the data of its volumes} */
   public Scope deletingData() {
     return new Scope(
         id, meta, name, quota, generation, removed, certificates, policy, featureLevel, true);

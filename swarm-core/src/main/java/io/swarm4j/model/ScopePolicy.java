@@ -5,19 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the operator allows the services of scopes. A part that is empty is inherited: that of a
- * {@link Scope} from the {@linkplain ClusterSpec#scopePolicy swarm's}, and that from the defaults.
- * The restricted profile applies all parts but {@code localData}, when a spec is stored.
+ * The operator's rules for the services of tenants, such as the ports and images that they may use.
+ *
+ * <p>An empty or null component is inherited. The policy of a {@link Scope} inherits from the
+ * {@linkplain ClusterSpec#scopePolicy() swarm's policy}, which inherits from the built-in defaults.
+ * The restricted admission profile enforces all components except {@code localData} when a spec is
+ * stored. See {@code docs/admission.md} in the manual.
  *
  * @param ports the ports that a service may choose to publish, each a number or a range such as
  *     {@code 8000-8999}
- * @param images the images that may run: a repository such as {@code nginx}, one with a tag or
- *     digest, or all below a registry or path, as in {@code registry.example.com/*}; {@code *} for
- *     any
- * @param nodes constraints that are added to each service
- * @param constraints the keys that a service's own constraints may have, such as {@code
- *     node.labels.zone}; a {@code *} at the end stands for any text
- * @param localData for services that do not have the label {@code swarm4j.moves.local-data}
+ * @param images the patterns for the images that may run. A pattern is a repository such as {@code
+ *     nginx}, a repository with a tag or digest, a prefix such as {@code registry.example.com/*},
+ *     or a single asterisk for any image
+ * @param nodes the placement constraints that are added to every service
+ * @param constraints the keys that a service may use in its own constraints, such as {@code
+ *     node.labels.zone}. A trailing asterisk matches any suffix
+ * @param localData the default for services that do not set the label {@code
+ *     swarm4j.moves.local-data}, or null to inherit it
  */
 public record ScopePolicy(
     List<String> ports,
@@ -25,10 +29,23 @@ public record ScopePolicy(
     List<Constraint> nodes,
     List<String> constraints,
     @Nullable LocalData localData) {
-  /** Inherits everything. */
+  /** The empty policy, which inherits all its settings. */
   public static final ScopePolicy NONE =
       new ScopePolicy(List.of(), List.of(), List.of(), List.of(), null);
 
+  /**
+   * Creates and validates a policy. Null lists are treated as empty.
+   *
+   * @param ports the ports that a service may choose to publish, each a number or a range such as
+   *     {@code 8000-8999}
+   * @param images the patterns for the images that may run
+   * @param nodes the placement constraints that are added to every service
+   * @param constraints the keys that a service may use in its own constraints, such as {@code
+   *     node.labels.zone}
+   * @param localData the default for services that do not set the label {@code
+   *     swarm4j.moves.local-data}, or null to inherit it
+   * @throws InvalidSpecException if a port range, image pattern or constraint key is invalid
+   */
   public ScopePolicy {
     ports = Copies.list(ports);
     images = Copies.list(images);
@@ -72,33 +89,63 @@ public record ScopePolicy(
     return Integer.parseInt(range.substring(range.indexOf('-') + 1));
   }
 
-  /** Whether a port is among {@link #ports}. */
+  /**
+   * {@return whether the port lies in one of the ranges in {@link #ports()}} Inherited ranges are
+   * not considered.
+   *
+   * @param port the port number to test
+   */
   public boolean hasPort(int port) {
     return ports.stream().anyMatch(range -> first(range) <= port && port <= last(range));
   }
 
-  /** The same with other ports. */
+  /**
+   * {@return a copy of this policy that allows services to publish the given ports}
+   *
+   * @param ranges port numbers or ranges, such as {@code 8000-8999}
+   * @throws InvalidSpecException if a range is malformed
+   */
   public ScopePolicy withPorts(String... ranges) {
     return new ScopePolicy(List.of(ranges), images, nodes, constraints, localData);
   }
 
-  /** The same with other images. */
+  /**
+   * {@return a copy of this policy that allows the given images}
+   *
+   * @param patterns image patterns such as {@code nginx} or {@code registry.example.com/*}
+   * @throws InvalidSpecException if a pattern is malformed
+   */
   public ScopePolicy withImages(String... patterns) {
     return new ScopePolicy(ports, List.of(patterns), nodes, constraints, localData);
   }
 
-  /** The same with other constraints for each service, such as {@code node.role==worker}. */
+  /**
+   * {@return a copy of this policy that adds the given placement constraints to every service}
+   *
+   * @param expressions constraints such as {@code node.role==worker}
+   * @throws InvalidSpecException if a constraint is malformed or has an unknown key
+   */
   public ScopePolicy withNodes(String... expressions) {
     return new ScopePolicy(
         ports, images, Constraint.parseAll(List.of(expressions)), constraints, localData);
   }
 
-  /** The same with other keys for constraints. */
+  /**
+   * {@return a copy of this policy that allows services to use the given keys in their constraints}
+   *
+   * @param keys node attributes such as {@code node.role} or {@code node.labels.*}
+   * @throws InvalidSpecException if a key is not a node attribute or a pattern for node attributes
+   */
   public ScopePolicy withConstraints(String... keys) {
     return new ScopePolicy(ports, images, nodes, List.of(keys), localData);
   }
 
-  /** The same with another default for local data; null inherits it. */
+  /**
+   * {@return a copy of this policy with the given default for tasks that have a local volume}
+   *
+   * @param newLocalData whether tasks prefer or require the node of their volume, or null to
+   *     inherit the setting
+   */
   public ScopePolicy withLocalData(@Nullable LocalData newLocalData) {
     return new ScopePolicy(ports, images, nodes, constraints, newLocalData);
   }

@@ -6,36 +6,60 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * The most that a {@link Scope} may have.
+ * The resource limits of a {@link Scope}. Start from {@link #NONE}, and add limits with the {@code
+ * with} methods. See {@code docs/quotas.md} in the manual.
  *
- * @param limits by resource; one that is missing is unlimited, and 0 allows none
+ * @param limits the maximum amount of each resource. A resource without an entry is unlimited, and
+ *     a limit of 0 allows none of it
  */
 public record ScopeQuota(Map<Resource, Long> limits) {
 
-  /** No limit at all. */
+  /** A quota without any limits. */
   public static final ScopeQuota NONE = new ScopeQuota(Map.of());
 
-  /** What can be limited. */
+  /** A resource that the quota of a scope can limit. */
   public enum Resource {
-    /** Billionths of a CPU. */
+    /**
+     * The CPU of all tasks, in billionths of a CPU. Each task counts with the larger of its limit
+     * and its reservation.
+     */
     CPU,
-    /** Bytes of memory. */
+    /**
+     * The memory of all tasks, in bytes. Each task counts with the larger of its limit and its
+     * reservation.
+     */
     MEMORY,
+    /** The number of tasks. A global service counts one task for each node that it may run on. */
     TASKS,
+    /** The number of services, including jobs. */
     SERVICES,
-    /** Published ports. */
+    /** The number of published ports. */
     PORTS,
+    /** The number of networks. */
     NETWORKS,
+    /** The number of secrets, counting each stored version. */
     SECRETS,
+    /** The number of configs, counting each stored version. */
     CONFIGS,
+    /** The number of named volumes, regardless of their size. */
     VOLUMES,
+    /** The number of {@linkplain StoredRecord application-defined records}. */
     @SinceLevel(3)
     RECORDS,
-    /** Bytes that managers store, and that nodes hold as copies of secrets and configs. */
+    /**
+     * The number of bytes that managers store for the scope, plus the copies of secrets and configs
+     * that nodes hold for its tasks.
+     */
     @SinceLevel(4)
     STORED_BYTES
   }
 
+  /**
+   * Creates and validates a quota. A null map is treated as empty.
+   *
+   * @param limits the maximum amount of each resource
+   * @throws InvalidSpecException if a limit is null or negative
+   */
   public ScopeQuota {
     limits =
         limits == null || limits.isEmpty()
@@ -48,13 +72,23 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     check.orThrow();
   }
 
-  /** The limit of a resource; empty if it has none. */
+  /**
+   * {@return the limit for a resource, or an empty optional if the resource is unlimited}
+   *
+   * @param resource the resource to look up
+   */
   public OptionalLong limit(Resource resource) {
     Long most = limits.get(resource);
     return most == null ? OptionalLong.empty() : OptionalLong.of(most);
   }
 
-  /** The same with a limit for a resource. */
+  /**
+   * {@return a copy of this quota with the given limit for one resource}
+   *
+   * @param resource the resource to limit
+   * @param most the maximum amount, in the unit of the resource; 0 allows none
+   * @throws InvalidSpecException if the limit is negative
+   */
   public ScopeQuota with(Resource resource, long most) {
     Map<Resource, Long> more = new EnumMap<>(Resource.class);
     more.putAll(limits);
@@ -62,12 +96,22 @@ public record ScopeQuota(Map<Resource, Long> limits) {
     return new ScopeQuota(more);
   }
 
-  /** The same with a largest sum of CPUs. */
+  /**
+   * {@return a copy of this quota with the given limit on CPUs}
+   *
+   * @param most the maximum total number of CPUs, such as 2.5; 0 allows none
+   * @throws InvalidSpecException if the limit is negative
+   */
   public ScopeQuota withCpus(double most) {
     return with(Resource.CPU, Math.round(most * 1e9));
   }
 
-  /** The same with a largest sum of memory. */
+  /**
+   * {@return a copy of this quota with the given limit on memory}
+   *
+   * @param mostBytes the maximum total memory in bytes; 0 allows none
+   * @throws InvalidSpecException if the limit is negative
+   */
   public ScopeQuota withMemory(long mostBytes) {
     return with(Resource.MEMORY, mostBytes);
   }

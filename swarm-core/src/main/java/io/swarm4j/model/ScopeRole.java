@@ -2,16 +2,28 @@ package io.swarm4j.model;
 
 import java.util.Locale;
 
-/** What a caller of the Engine API may do in its scope. Each role includes those before it. */
+/**
+ * The permissions of an Engine API client within its scope. Each role includes the permissions of
+ * the roles that are declared before it.
+ */
 public enum ScopeRole {
-  /** Lists and inspects, and reads logs and events. Specs show their variables to it. */
+  /**
+   * Allows listing and inspecting objects, and reading logs and events. This includes the values of
+   * environment variables in specs.
+   */
   READ,
-  /** Also creates, changes and removes services, networks, secrets and configs. */
+  /**
+   * Allows creating, updating and removing services, networks, secrets and configs, in addition to
+   * {@link #READ}.
+   */
   DEPLOY,
-  /** Also runs commands in tasks, attaches to them, and releases volumes. */
+  /**
+   * Allows running commands in tasks, attaching to tasks and releasing volumes, in addition to
+   * {@link #DEPLOY}.
+   */
   ADMINISTER;
 
-  /** Its name in texts. */
+  /** {@return the name of this role in lower case, such as {@code deploy}} */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

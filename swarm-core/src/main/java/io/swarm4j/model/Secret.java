@@ -1,12 +1,12 @@
 package io.swarm4j.model;
 
 /**
- * A secret as stored.
+ * One stored version of a secret, which is sensitive data that tasks read as a file.
  *
- * @param id its identity
- * @param meta version and times
- * @param spec what was asked for
- * @param version ordinal among those of the same name, from 1
+ * @param id the id of this version
+ * @param meta the store's version and timestamps for this object
+ * @param spec the name, labels and content of the secret
+ * @param version the number of this version among the secrets of the same name, starting at 1
  */
 public record Secret(SecretId id, Meta meta, SecretSpec spec, int version)
     implements StoreObject, VersionedPayload {
@@ -16,12 +16,19 @@ public record Secret(SecretId id, Meta meta, SecretSpec spec, int version)
     return new Secret(id, newMeta, spec, version);
   }
 
-  /** The same with another spec. */
+  /**
+   * {@return a copy of this secret with the given spec}
+   *
+   * @param newSpec the new spec
+   */
   public Secret withSpec(SecretSpec newSpec) {
     return new Secret(id, meta, newSpec, version);
   }
 
-  /** The same for a reader that may know that there is a secret, but not what it is. */
+  /**
+   * {@return a copy of this secret whose content is replaced by zeros} The result is for callers
+   * that may know that the secret exists, but may not read it.
+   */
   public Secret masked() {
     return withSpec(
         new SecretSpec(spec.name(), spec.labels(), spec.data().masked(), spec.templated()));

@@ -3,17 +3,28 @@ package io.swarm4j.model;
 import java.util.Map;
 
 /**
- * The description of a secret, with its content.
+ * The name and content of a secret, which is sensitive data that tasks read as a file. See {@code
+ * docs/secrets.md} in the manual.
  *
- * @param name unique in the swarm
+ * @param name the name of the secret, which is unique in its scope. It has 1 to 64 letters, digits,
+ *     hyphens, underscores or dots, and starts and ends with a letter or digit
  * @param labels free-form metadata
- * @param data the content, 1 to less than 512_000 bytes
- * @param templated whether the content has placeholders that are filled in for each task, see
- *     {@link Template}
+ * @param data the content, from 1 to 511,999 bytes
+ * @param templated whether the content is a {@link Template} that is expanded for each task
  */
 public record SecretSpec(String name, Map<String, String> labels, Payload data, boolean templated) {
   private static final int TOO_LARGE = 512_000;
 
+  /**
+   * Creates and validates a secret spec.
+   *
+   * @param name the name of the secret, which is unique in its scope
+   * @param labels free-form metadata
+   * @param data the content, from 1 to 511,999 bytes
+   * @param templated whether the content is a {@link Template} that is expanded for each task
+   * @throws InvalidSpecException if the name is invalid, or the content is missing, empty or too
+   *     large
+   */
   public SecretSpec {
     labels = Copies.map(labels);
     Check check = Check.of("SecretSpec").present(data, "data");
@@ -28,12 +39,23 @@ public record SecretSpec(String name, Map<String, String> labels, Payload data, 
     check.orThrow();
   }
 
-  /** Without labels, not a template. */
+  /**
+   * {@return a spec for a secret with the given text, which has no labels and is not a template}
+   *
+   * @param name the name of the secret
+   * @param text the content, which is encoded as UTF-8
+   * @throws InvalidSpecException if the name is invalid, or the content is empty or too large
+   */
   public static SecretSpec of(String name, String text) {
     return new SecretSpec(name, Map.of(), Payload.of(text), false);
   }
 
-  /** The same with other labels. The content cannot change; add a new version instead. */
+  /**
+   * {@return a copy of this spec with the given labels} The content of a stored secret cannot be
+   * changed. Create a new version of the secret instead.
+   *
+   * @param newLabels the labels that replace the current ones
+   */
   public SecretSpec withLabels(Map<String, String> newLabels) {
     return new SecretSpec(name, newLabels, data, templated);
   }

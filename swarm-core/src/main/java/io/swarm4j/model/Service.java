@@ -9,33 +9,42 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A service as stored: its spec, the specs it had before, and what the swarm gave it.
+ * A stored service, which consists of its current spec, its earlier specs, its allocated addresses
+ * and ports, and the status of its updates.
  *
- * @param id its identity
- * @param meta version and times
- * @param spec the spec in force
- * @param specVersion version of that spec; starts at 1 and rises by one with each change
- * @param history earlier specs, newest first, bounded but never without one that a task still runs
- * @param previousVersion version that a rollback returns to; 0 if there is none
- * @param endpoint addresses and ports
- * @param updateStatus the roll-out in progress or the last one; null if there was none
- * @param job progress of a job; null for other modes
- * @param removed when it was removed; its record stays, unlisted and nameless, until its last task
- *     is gone
- * @param rollouts what became of its updates and rollbacks, newest first, at most {@value
- *     #MOST_ROLLOUTS}
- * @param envKnownFrom first version of the spec that tells which variables of the image are hidden,
- *     and the order of the others; 0 for none: version 0.1.0 left that out
- * @param repeated whether a client of the Docker Engine API has sent the current spec once more, so
- *     that it sees that as the previous one, too; a rollback still returns to an earlier one
- * @param hold what the release in {@code spec} waits for before it replaces tasks; null unless it
- *     is held
- * @param canarySlots numbers of the extra slots in which a held release runs
- * @param abandonedVersion version of the spec whose release was aborted or rolled back, and that
- *     {@code apply} therefore does not start again; 0 if there is none, or another release has
- *     followed
- * @param declaredReplicas the replicas that were asked for before an autoscaler set the present
- *     number; null if none has
+ * <p>An instance is an immutable snapshot that any thread may read. To change a service, submit a
+ * new {@link ServiceSpec}. Tasks refer to a spec by its version instead of carrying a copy. This
+ * keeps tasks small, but means that the service must retain every spec that a task still uses.
+ *
+ * @param id the id of the service
+ * @param meta the version, timestamps and scope of this object
+ * @param spec the current spec
+ * @param specVersion the version of the current spec, which starts at 1 and increases by one with
+ *     each change
+ * @param history the earlier specs, newest first. The list is bounded, but always contains the
+ *     specs that tasks still use
+ * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
+ * @param endpoint the allocated virtual addresses and published ports
+ * @param updateStatus the status of the current or most recent rolling update, or null if there is
+ *     none
+ * @param job the progress of the job, or null if the service is not a job
+ * @param removed the time at which the service was removed, or null if it was not. A removed
+ *     service is no longer listed or found by name, but stays stored until its last task is deleted
+ * @param rollouts the most recent updates and rollbacks, newest first. At most {@value
+ *     #MOST_ROLLOUTS} are kept
+ * @param envKnownFrom the first spec version that records hidden environment variables and the
+ *     order of variables, or 0 if there is none. Version 0.1.0 did not store this information
+ * @param repeated whether a client of the Docker Engine API has submitted the current spec again.
+ *     The Engine API then also reports the current spec as the previous one, but a rollback still
+ *     returns to an earlier spec
+ * @param hold the status of the current spec while it waits for jobs, canaries or approval before
+ *     replacing tasks, or null if it is not waiting
+ * @param canarySlots the numbers of the extra slots that run canary tasks
+ * @param abandonedVersion the spec version whose release was aborted or rolled back, or 0 if there
+ *     is none or a later release has followed. Applying that spec again does not restart its
+ *     release
+ * @param declaredReplicas the replica count that the user requested before an autoscaler changed
+ *     it, or null if no autoscaler has changed it
  */
 @RecordBuilder
 public record Service(
@@ -58,10 +67,27 @@ public record Service(
     @SinceLevel(4) @Nullable Integer declaredReplicas)
     implements StoreObject, ServiceBuilder.With {
 
-  /** How many roll-outs are remembered. */
+  /** The maximum number of entries in {@link #rollouts()}. */
   public static final int MOST_ROLLOUTS = 10;
 
-  /** A service as version 0.1.0 stored it. */
+  /**
+   * Creates a service in the form that version 0.1.0 stored, with defaults for the components that
+   * were added later.
+   *
+   * @param id the id of the service
+   * @param meta the version, timestamps and scope of this object
+   * @param spec the current spec
+   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
+   *     each change
+   * @param history the earlier specs, newest first
+   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
+   * @param endpoint the allocated virtual addresses and published ports
+   * @param updateStatus the status of the current or most recent rolling update, or null if there
+   *     is none
+   * @param job the progress of the job, or null if the service is not a job
+   * @param removed the time at which the service was removed, or null if it was not
+   * @param rollouts the most recent updates and rollbacks, newest first
+   */
   public Service(
       ServiceId id,
       Meta meta,
@@ -90,7 +116,26 @@ public record Service(
         false);
   }
 
-  /** A service that holds no release. */
+  /**
+   * Creates a service that has no held release and no canary slots.
+   *
+   * @param id the id of the service
+   * @param meta the version, timestamps and scope of this object
+   * @param spec the current spec
+   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
+   *     each change
+   * @param history the earlier specs, newest first
+   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
+   * @param endpoint the allocated virtual addresses and published ports
+   * @param updateStatus the status of the current or most recent rolling update, or null if there
+   *     is none
+   * @param job the progress of the job, or null if the service is not a job
+   * @param removed the time at which the service was removed, or null if it was not
+   * @param rollouts the most recent updates and rollbacks, newest first
+   * @param envKnownFrom the first spec version that records hidden environment variables and the
+   *     order of variables, or 0 if there is none
+   * @param repeated whether a client of the Docker Engine API has submitted the current spec again
+   */
   public Service(
       ServiceId id,
       Meta meta,
@@ -123,7 +168,30 @@ public record Service(
         List.of());
   }
 
-  /** A service as version 0.3.0 stored it. */
+  /**
+   * Creates a service in the form that version 0.3.0 stored, without an abandoned version or a
+   * declared replica count.
+   *
+   * @param id the id of the service
+   * @param meta the version, timestamps and scope of this object
+   * @param spec the current spec
+   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
+   *     each change
+   * @param history the earlier specs, newest first
+   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
+   * @param endpoint the allocated virtual addresses and published ports
+   * @param updateStatus the status of the current or most recent rolling update, or null if there
+   *     is none
+   * @param job the progress of the job, or null if the service is not a job
+   * @param removed the time at which the service was removed, or null if it was not
+   * @param rollouts the most recent updates and rollbacks, newest first
+   * @param envKnownFrom the first spec version that records hidden environment variables and the
+   *     order of variables, or 0 if there is none
+   * @param repeated whether a client of the Docker Engine API has submitted the current spec again
+   * @param hold the status of the current spec while it waits for jobs, canaries or approval before
+   *     replacing tasks, or null if it is not waiting
+   * @param canarySlots the numbers of the extra slots that run canary tasks
+   */
   public Service(
       ServiceId id,
       Meta meta,
@@ -160,6 +228,34 @@ public record Service(
         null);
   }
 
+  /**
+   * Creates a service. Null lists are treated as empty, and null metadata and a null endpoint
+   * receive their defaults.
+   *
+   * @param id the id of the service
+   * @param meta the version, timestamps and scope of this object
+   * @param spec the current spec
+   * @param specVersion the version of the current spec, which starts at 1 and increases by one with
+   *     each change
+   * @param history the earlier specs, newest first
+   * @param previousVersion the spec version that a rollback returns to, or 0 if there is none
+   * @param endpoint the allocated virtual addresses and published ports
+   * @param updateStatus the status of the current or most recent rolling update, or null if there
+   *     is none
+   * @param job the progress of the job, or null if the service is not a job
+   * @param removed the time at which the service was removed, or null if it was not
+   * @param rollouts the most recent updates and rollbacks, newest first
+   * @param envKnownFrom the first spec version that records hidden environment variables and the
+   *     order of variables, or 0 if there is none
+   * @param repeated whether a client of the Docker Engine API has submitted the current spec again
+   * @param hold the status of the current spec while it waits for jobs, canaries or approval before
+   *     replacing tasks, or null if it is not waiting
+   * @param canarySlots the numbers of the extra slots that run canary tasks
+   * @param abandonedVersion the spec version whose release was aborted or rolled back, or 0 if
+   *     there is none or a later release has followed
+   * @param declaredReplicas the replica count that the user requested before an autoscaler changed
+   *     it, or null if no autoscaler has changed it
+   */
   public Service {
     canarySlots = Copies.list(canarySlots);
     meta = Copies.or(meta, Meta.NEW);
@@ -190,7 +286,10 @@ public record Service(
         declaredReplicas);
   }
 
-  /** This service as if its current spec had not been rolled out yet. */
+  /**
+   * {@return a copy of this service without an update status, as if the rollout of its current spec
+   * had not started}
+   */
   public Service withoutUpdateStatus() {
     return new Service(
         id,
@@ -212,7 +311,10 @@ public record Service(
         declaredReplicas);
   }
 
-  /** This service with its release no longer held. */
+  /**
+   * {@return a copy of this service without its {@link Hold}, so that the current spec may replace
+   * tasks}
+   */
   public Service withoutHold() {
     return new Service(
         id,
@@ -234,29 +336,42 @@ public record Service(
         declaredReplicas);
   }
 
-  /** A service that was just asked for. */
+  /**
+   * {@return a new service at spec version 1 that has not been stored yet}
+   *
+   * @param id the id of the service
+   * @param spec the initial spec
+   */
   public static Service create(ServiceId id, ServiceSpec spec) {
     return ServiceBuilder.builder().id(id).spec(spec).specVersion(1).envKnownFrom(1).build();
   }
 
-  /** Its name. */
+  /** {@return the name of this service} */
   public String name() {
     return spec.name();
   }
 
   /**
-   * The name that tells it from those of other scopes: {@code acme/web}, by default {@code web}.
+   * {@return the name of this service prefixed with its scope, such as {@code acme/web}} A service
+   * in the default scope has no prefix.
    */
   public String qualifiedName() {
     return scope().isEmpty() ? name() : scope() + "/" + name();
   }
 
-  /** Whether it was removed and only waits for its last tasks to end. */
+  /**
+   * {@return whether this service has been removed, and exists only until its remaining tasks have
+   * stopped}
+   */
   public boolean isRemoved() {
     return removed != null;
   }
 
-  /** The spec of a version, null if it is no longer kept. */
+  /**
+   * {@return the spec with the given version, or null if that version is not retained}
+   *
+   * @param version the current or an earlier spec version
+   */
   public @Nullable ServiceSpec specAt(long version) {
     if (version == specVersion) {
       return spec;
@@ -269,27 +384,42 @@ public record Service(
     return null;
   }
 
-  /** Whether a task is an extra one that runs a release which is not promoted. */
+  /**
+   * {@return whether the task is a canary, which is an extra task that runs a new spec before that
+   * spec is promoted}
+   *
+   * @param task a task of this service
+   */
   public boolean isCanary(Task task) {
     return isCanary(task.slot());
   }
 
-  /** Whether a slot is one of the {@link #canarySlots}. */
+  /**
+   * {@return whether the slot is one of the extra slots that run canary tasks}
+   *
+   * @param slot a slot of this service
+   */
   public boolean isCanary(SlotKey slot) {
     return !canarySlots.isEmpty()
         && slot instanceof SlotKey.Numbered numbered
         && canarySlots.contains(numbered.number());
   }
 
-  /** Whether a task is a canary that gets none of the service's connections. */
+  /**
+   * {@return whether the task is a canary that must not receive any of the service's connections}
+   * This is the case if the canaries' share is 0, or if the release is no longer held.
+   *
+   * @param task a task of this service
+   */
   public boolean withholdsTraffic(Task task) {
     return isCanary(task)
         && (hold == null || Objects.equals(spec.effectiveUpdate().canaryShare(), 0));
   }
 
   /**
-   * This service as its tasks have to follow it, except for canaries: while a release is held, with
-   * the stable spec in force. For reading only; the result is never stored.
+   * {@return this service as it applies to tasks that are not canaries} While a release is held,
+   * the result has the previous, stable spec as its current spec. Otherwise the result is this
+   * service. The result is only for reading, and must never be stored.
    */
   public Service stable() {
     ServiceSpec stable = hold == null ? null : specAt(hold.stableVersion());
@@ -314,21 +444,28 @@ public record Service(
         false);
   }
 
-  /** This service as the tasks of a slot have to follow it; see {@link #stable}. */
+  /**
+   * {@return this service as it applies to the tasks of one slot} A canary slot uses the current
+   * spec, and any other slot uses the spec of {@link #stable()}.
+   *
+   * @param slot a slot of this service
+   */
   public Service forSlot(SlotKey slot) {
     return hold == null || isCanary(slot) ? this : stable();
   }
 
-  /** The spec that a rollback returns to, null if there is none. */
+  /** {@return the spec that a rollback returns to, or null if there is none} */
   public @Nullable ServiceSpec previousSpec() {
     return previousVersion == 0 ? null : specAt(previousVersion);
   }
 
   /**
-   * The service under a new spec.
+   * {@return a copy of this service that has the given spec as its next version} The current spec
+   * moves to the history, and becomes the target of a rollback.
    *
-   * @param keep how many earlier specs are kept at the least
-   * @param inUse versions that tasks still refer to
+   * @param newSpec the new spec
+   * @param keep the number of most recent specs to keep in the history
+   * @param inUse the spec versions that tasks still refer to, which are kept in addition
    */
   public Service withNewSpec(ServiceSpec newSpec, int keep, Set<Long> inUse) {
     List<SpecRevision> earlier = new ArrayList<>();
@@ -349,8 +486,11 @@ public record Service(
   }
 
   /**
-   * This service, holding the specs of an earlier state of it where they are equal to its own: a
-   * replica, which reads both from a log, keeps each spec once.
+   * {@return an equal service that reuses the spec instances of an earlier snapshot wherever they
+   * are equal} This saves memory on a replica, which decodes each snapshot from the log and would
+   * otherwise hold several copies of each spec.
+   *
+   * @param earlier an earlier snapshot of the same service
    */
   public Service sharingSpecsOf(Service earlier) {
     List<SpecRevision> shared = new ArrayList<>(history.size());
@@ -365,6 +505,11 @@ public record Service(
     return own != null && own.equals(other.spec()) ? own : other.spec();
   }
 
-  /** A spec that was in force once. */
+  /**
+   * An earlier spec of a service, as kept in its history.
+   *
+   * @param version the version that the spec had
+   * @param spec the spec
+   */
   public record SpecRevision(long version, ServiceSpec spec) {}
 }

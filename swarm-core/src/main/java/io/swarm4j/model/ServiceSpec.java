@@ -10,26 +10,46 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a service: what it runs, how many tasks it has, and how they are updated and
- * reached.
+ * The desired state of a service: what its tasks run, how many tasks there are, how they are
+ * updated, and how clients reach them.
  *
- * @param name a DNS label, unique in the swarm; upper and lower case are the same
+ * <pre>{@code
+ * ServiceSpec web =
+ *     ServiceSpec.of("web", "nginx:1.27")
+ *         .withReplicas(3)
+ *         .withEnv("MODE", "production")
+ *         .withPort(8080, 80)
+ *         .withMemoryLimit(256L * 1024 * 1024);
+ * swarm.services().apply(web);
+ * swarm.services().awaitConverged("web", Duration.ofMinutes(1));
+ * }</pre>
+ *
+ * <p>A spec is immutable and can be shared between threads. Each {@code with} method returns a
+ * validated copy, and throws {@link InvalidSpecException} if that copy would be invalid. A spec
+ * validates only its own values. References to networks, secrets and configs are checked when the
+ * spec is submitted to a swarm. See {@code docs/embedding.md} in the manual.
+ *
+ * @param name the name of the service, which must be a DNS label and unique in its scope, ignoring
+ *     case
  * @param labels free-form metadata
- * @param task what each task runs, and on which conditions
- * @param mode how many tasks there are; by default one replica
- * @param update how an update replaces the tasks; null for {@link UpdatePolicy#DEFAULT}
- * @param rollback how a rollback replaces the tasks; null for {@link UpdatePolicy#DEFAULT}
- * @param endpoint published ports and how the service's name resolves
- * @param disconnect what happens to tasks whose node is unreachable; null replaces them, as Docker
- *     does
- * @param job when and how a job runs; null for {@link JobPolicy#AT_ONCE}
- * @param registryLogin the login that nodes use to pull the image: JSON as in the header {@code
- *     X-Registry-Auth} of the Docker Engine API, such as {@code {"username":"a","password":"b"}}. A
- *     new login replaces no tasks. With null, nodes use their own logins
- * @param networksOfService whether the Docker Engine API shows the networks of the tasks as those
- *     of the service, where they stood first and where some clients still write and read them
- * @param leftOut what a client of the Docker Engine API left out, by its paths there; it does not
- *     get that back as an empty object or a default
+ * @param task the program that each task runs, with its resources, placement and networks
+ * @param mode the number and kind of tasks; null means one replica
+ * @param update how an update replaces tasks, or null for {@link UpdatePolicy#DEFAULT}. It must be
+ *     null for a job
+ * @param rollback how a rollback replaces tasks, or null for {@link UpdatePolicy#DEFAULT}. It must
+ *     be null for a job
+ * @param endpoint the published ports and the DNS mode; null means {@link EndpointSpec#NONE}
+ * @param disconnect the policy for tasks on an unreachable node, or null to replace them as soon as
+ *     the node is down, as Docker does
+ * @param job when and how a job runs, or null for {@link JobPolicy#AT_ONCE}. It must be null unless
+ *     the mode is a job mode
+ * @param registryLogin the credentials with which nodes pull the image, or null to let each node
+ *     use its own. They are JSON as in the {@code X-Registry-Auth} header of the Docker Engine API,
+ *     such as {@code {"username":"a","password":"b"}}. Changing them does not replace any task
+ * @param networksOfService whether the Docker Engine API reports the tasks' networks in the legacy
+ *     field on the service. Some clients still read and write that field. The default is false
+ * @param leftOut the JSON paths of the fields that a client of the Docker Engine API omitted.
+ *     Responses omit these fields too, instead of showing an empty object or a default
  */
 @RecordBuilder
 public record ServiceSpec(
@@ -47,10 +67,26 @@ public record ServiceSpec(
     List<String> leftOut)
     implements ServiceSpecBuilder.With {
 
-  /** One replica, the default. */
+  /** The default mode, which runs one replica. */
   public static final ServiceMode DEFAULT_MODE = new ServiceMode.Replicated(1);
 
-  /** Without a registry login. */
+  /**
+   * Creates a service spec without registry credentials.
+   *
+   * @param name the name of the service, which must be a DNS label and unique in its scope,
+   *     ignoring case
+   * @param labels free-form metadata
+   * @param task the program that each task runs, with its resources, placement and networks
+   * @param mode the number and kind of tasks; null means one replica
+   * @param update how an update replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
+   * @param rollback how a rollback replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
+   * @param endpoint the published ports and the DNS mode; null means {@link EndpointSpec#NONE}
+   * @param disconnect the policy for tasks on an unreachable node, or null to replace them as soon
+   *     as the node is down, as Docker does
+   * @param job when and how a job runs, or null for {@link JobPolicy#AT_ONCE}
+   * @throws InvalidSpecException if the name is invalid, the task is missing, or two settings
+   *     contradict each other
+   */
   public ServiceSpec(
       String name,
       Map<String, String> labels,
@@ -76,6 +112,28 @@ public record ServiceSpec(
         List.of());
   }
 
+  /**
+   * Creates and validates a service spec. Null lists and maps are treated as empty.
+   *
+   * @param name the name of the service, which must be a DNS label and unique in its scope,
+   *     ignoring case
+   * @param labels free-form metadata
+   * @param task the program that each task runs, with its resources, placement and networks
+   * @param mode the number and kind of tasks; null means one replica
+   * @param update how an update replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
+   * @param rollback how a rollback replaces tasks, or null for {@link UpdatePolicy#DEFAULT}
+   * @param endpoint the published ports and the DNS mode; null means {@link EndpointSpec#NONE}
+   * @param disconnect the policy for tasks on an unreachable node, or null to replace them as soon
+   *     as the node is down, as Docker does
+   * @param job when and how a job runs, or null for {@link JobPolicy#AT_ONCE}
+   * @param registryLogin the credentials with which nodes pull the image, or null to let each node
+   *     use its own
+   * @param networksOfService whether the Docker Engine API reports the tasks' networks in the
+   *     legacy field on the service
+   * @param leftOut the JSON paths of the fields that a client of the Docker Engine API omitted
+   * @throws InvalidSpecException if the name is invalid, the task is missing, or two settings
+   *     contradict each other
+   */
   public ServiceSpec {
     labels = Copies.map(labels);
     leftOut = Copies.list(leftOut);
@@ -150,74 +208,132 @@ public record ServiceSpec(
     return policy == null || policy.order() == UpdateOrder.STOP_FIRST;
   }
 
-  /** Whether at most one task may run for a slot at any time. */
+  /**
+   * {@return whether the service has the {@link DisconnectPolicy.Fence} policy, which allows at
+   * most one running task for each slot}
+   */
   public boolean isFenced() {
     return isFenced(disconnect);
   }
 
-  /** A replicated service with one replica of {@code image} and defaults everywhere else. */
+  /**
+   * {@return a spec for a service that runs one replica of an image with default settings}
+   *
+   * @param name the name of the service, which must be a DNS label
+   * @param image the image reference, such as {@code nginx:1.27}
+   * @throws InvalidSpecException if the name or the image reference is invalid
+   */
   public static ServiceSpec of(String name, String image) {
     return ServiceSpecBuilder.builder().name(name).task(TaskSpec.of(image)).build();
   }
 
-  /** Returns a builder with default values. */
+  /**
+   * {@return a new builder with default values, on which only the name and the task must be set}
+   */
   public static ServiceSpecBuilder builder() {
     return ServiceSpecBuilder.builder();
   }
 
-  /** The update policy in force. */
+  /** {@return the update policy, or {@link UpdatePolicy#DEFAULT} if this spec sets none} */
   public UpdatePolicy effectiveUpdate() {
     return Copies.or(update, UpdatePolicy.DEFAULT);
   }
 
-  /** The rollback policy in force. */
+  /** {@return the rollback policy, or {@link UpdatePolicy#DEFAULT} if this spec sets none} */
   public UpdatePolicy effectiveRollback() {
     return Copies.or(rollback, UpdatePolicy.DEFAULT);
   }
 
-  /** When and how it runs, if it is a job. */
+  /** {@return the job policy, or {@link JobPolicy#AT_ONCE} if this spec sets none} */
   public JobPolicy effectiveJob() {
     return Copies.or(job, JobPolicy.AT_ONCE);
   }
 
-  /** The same service with another number of replicas. */
+  /**
+   * {@return a copy of this spec in replicated mode with the given number of tasks} The default is
+   * one replica. Any other mode, such as a global or job mode, is replaced.
+   *
+   * @param replicas the number of tasks, 0 or more
+   * @throws InvalidSpecException if the number is negative, or another setting contradicts the new
+   *     mode
+   */
   public ServiceSpec withReplicas(int replicas) {
     return withMode(new ServiceMode.Replicated(replicas));
   }
 
-  /** The same service with tasks of another image. */
+  /**
+   * {@return a copy of this spec whose tasks run the given image}
+   *
+   * @param image the image reference, such as {@code nginx:1.27}
+   * @throws InvalidSpecException if the image reference is malformed
+   */
   public ServiceSpec withImage(String image) {
     return withContainer(task.container().withImage(image));
   }
 
-  /** The same service with an environment variable for its tasks, added or replaced. */
+  /**
+   * {@return a copy of this spec that sets an environment variable for its tasks} An existing value
+   * of the variable is replaced.
+   *
+   * @param variable the name of the variable
+   * @param value the value, which may contain {@linkplain Template placeholders}
+   * @throws InvalidSpecException if the name is empty, or contains an equals sign or a NUL
+   *     character
+   */
   public ServiceSpec withEnv(String variable, String value) {
     Map<String, String> env = new LinkedHashMap<>(task.container().env());
     env.put(variable, value);
     return withContainer(task.container().withEnv(env));
   }
 
-  /** The same service with other arguments for its tasks. */
+  /**
+   * {@return a copy of this spec that passes the given arguments to its tasks} By default, tasks
+   * use the arguments of their image.
+   *
+   * @param args the arguments that replace the current ones, or none to use those of the image
+   */
   public ServiceSpec withArgs(String... args) {
     return withContainer(task.container().withArgs(List.of(args)));
   }
 
-  /** The same service with another time between a task's stop signal and its kill. */
+  /**
+   * {@return a copy of this spec with the given time between a task's stop signal and its forced
+   * kill} The default is 10 seconds.
+   *
+   * @param grace the time that a task has to shut down
+   * @throws InvalidSpecException if the duration is negative or longer than 292 years
+   */
   public ServiceSpec withStopGrace(Duration grace) {
     return withContainer(task.container().withStopGracePeriod(grace));
   }
 
-  /** The same service with a health check for its tasks, instead of that of the image. */
+  /**
+   * {@return a copy of this spec whose tasks have the given health check} By default, tasks use the
+   * health check of their image, if it has one.
+   *
+   * @param check the health check, or {@link HealthCheck#DISABLED} to disable the image's check
+   */
   public ServiceSpec withHealthCheck(HealthCheck check) {
     return withContainer(task.container().withHealth(check));
   }
 
-  /** The same service with one more secret, which its tasks read under the secret's name. */
+  /**
+   * {@return a copy of this spec whose tasks can read a secret from the file {@code
+   * /run/secrets/<secret>}} A new version of the secret does not affect running tasks.
+   *
+   * @param secret the name of a secret, which must exist when the spec is submitted
+   * @throws InvalidSpecException if the name is blank or is not a valid file name
+   */
   public ServiceSpec withSecret(String secret) {
     return withSecret(SecretReference.of(secret));
   }
 
-  /** The same service with one more secret; replaces an earlier one in the same file. */
+  /**
+   * {@return a copy of this spec whose tasks can read the given secret} An existing reference with
+   * the same file path is replaced.
+   *
+   * @param secret the reference that specifies the secret, its file and its change policy
+   */
   public ServiceSpec withSecret(SecretReference secret) {
     String path = secret.file().pathIn(FileTarget.SECRETS);
     List<SecretReference> secrets = new ArrayList<>(task.container().secrets());
@@ -229,10 +345,13 @@ public record ServiceSpec(
   }
 
   /**
-   * The same service with one more published port, open on every node for TCP.
+   * {@return a copy of this spec that publishes a TCP port on every node} An existing TCP ingress
+   * port with the same published number is replaced. By default, no port is published.
    *
-   * @param published the port that clients use; replaces an earlier entry for this port
-   * @param target the port that tasks listen on
+   * @param published the port to which clients connect, or 0 to allocate a free port
+   * @param target the port on which the tasks listen
+   * @throws InvalidSpecException if a port number is out of range, or the service uses DNS
+   *     round-robin
    */
   public ServiceSpec withPort(int published, int target) {
     PortSpec added = PortSpec.ingress(published, target);
@@ -246,7 +365,13 @@ public record ServiceSpec(
     return withEndpoint(new EndpointSpec(endpoint.mode(), ports));
   }
 
-  /** The same service on one more network, where others reach it by its name. */
+  /**
+   * {@return a copy of this spec whose tasks are attached to the given network} Other services on
+   * that network can reach this service by its name. Adding the same network again has no effect.
+   *
+   * @param network the name or id of a network, which must exist when the spec is submitted
+   * @throws InvalidSpecException if the network is null or blank
+   */
   public ServiceSpec withNetwork(String network) {
     if (task.networks().stream().anyMatch(known -> known.network().equals(network))) {
       return this;
@@ -256,21 +381,41 @@ public record ServiceSpec(
     return withTask(task.withNetworks(networks));
   }
 
-  /** The same service with one more condition for nodes, such as {@code node.labels.disk==ssd}. */
+  /**
+   * {@return a copy of this spec with an additional constraint that nodes must satisfy} By default,
+   * tasks may run on any node.
+   *
+   * @param constraint an expression such as {@code node.labels.disk==ssd}
+   * @throws InvalidSpecException if the expression is malformed
+   */
   public ServiceSpec withConstraint(String constraint) {
     List<Constraint> constraints = new ArrayList<>(task.placement().constraints());
     constraints.add(Constraint.parse(constraint));
     return withPlacement(task.placement().withConstraints(constraints));
   }
 
-  /** The same service with tasks near or apart from those of one more, or from each other. */
+  /**
+   * {@return a copy of this spec with an additional rule that keeps its tasks near to or apart from
+   * the tasks of a service}
+   *
+   * @param affinity the rule, such as {@code Affinity.near("cache")}. It may name this service
+   *     itself
+   * @throws InvalidSpecException if the rule contradicts another rule, the mode or the number of
+   *     replicas
+   */
   public ServiceSpec withAffinity(Affinity affinity) {
     List<Affinity> affinities = new ArrayList<>(task.placement().affinities());
     affinities.add(affinity);
     return withPlacement(task.placement().withAffinities(affinities));
   }
 
-  /** The same service with one more limit for the tasks on nodes with the same attribute. */
+  /**
+   * {@return a copy of this spec with an additional limit on how its tasks are distributed over the
+   * values of a node attribute}
+   *
+   * @param limit the limit, such as {@code TopologyLimit.skew("node.labels.zone", 1)}
+   * @throws InvalidSpecException if the limit contradicts another rule or the mode
+   */
   public ServiceSpec withTopology(TopologyLimit limit) {
     List<TopologyLimit> limits = new ArrayList<>(task.placement().topology());
     limits.add(limit);
@@ -278,8 +423,12 @@ public record ServiceSpec(
   }
 
   /**
-   * The same service with one more condition for nodes that is preferred to hold, such as {@code
-   * node.labels.disk==ssd weight=20}.
+   * {@return a copy of this spec with an additional constraint that the scheduler prefers, but does
+   * not require}
+   *
+   * @param constraint an expression with an optional weight, such as {@code node.labels.disk==ssd
+   *     weight=20}
+   * @throws InvalidSpecException if the expression is malformed
    */
   public ServiceSpec withWish(String constraint) {
     List<SoftConstraint> wishes = new ArrayList<>(task.placement().wishes());
@@ -287,7 +436,13 @@ public record ServiceSpec(
     return withPlacement(task.placement().withWishes(wishes));
   }
 
-  /** The same service with another priority; see {@link Placement#priority}. */
+  /**
+   * {@return a copy of this spec with the given scheduling priority} The default is 0. Tasks with a
+   * positive priority may preempt tasks of lower priority.
+   *
+   * @param priority the priority, from -1000 to 1000
+   * @throws InvalidSpecException if the priority is out of range
+   */
   public ServiceSpec withPriority(int priority) {
     return withPlacement(task.placement().withPriority(priority));
   }

@@ -6,29 +6,36 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks what nodes of an earlier {@link FeatureLevel} do not understand, where it is stored or
- * sent: a constant of an enum, a permitted type of a sealed interface, or a component of a record.
+ * Marks stored or transmitted data that nodes below a given {@link FeatureLevel} do not understand.
+ * It applies to enum constants, permitted subtypes of sealed interfaces, and record components.
  *
- * <p>Constants and permitted types that are new must have it, since an older reader refuses them. A
- * component needs it only where an older reader, which skips it, would do harm.
+ * <p>Every new enum constant and permitted subtype needs this annotation, because an older reader
+ * rejects it. An older reader skips an unknown record component, so a component needs the
+ * annotation only if skipping it would be harmful.
  *
- * <p>In a swarm of a lower level, writing it raises the swarm's level if all nodes know the higher
- * one. Else the request is refused, or the older form is written where {@link #instead} names one.
+ * <p>Writing annotated data in a swarm at a lower level raises the swarm's level, provided that all
+ * nodes support the higher level. Otherwise the older form that {@link #instead} names is written,
+ * or the request is rejected if there is no older form.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.TYPE, ElementType.RECORD_COMPONENT})
 public @interface SinceLevel {
 
-  /** Value of {@link #instead} for a component that is left out. */
+  /** The value of {@link #instead} that omits a record component at lower feature levels. */
   String NOTHING = "nothing";
 
-  /** The first level that has it. */
+  /** {@return the first feature level that supports the annotated element} */
   int value();
 
   /**
-   * What is written at lower levels: for a constant, the name of another one; for a permitted type,
-   * the name of its method without parameters that makes the older form; for a component, {@link
-   * #NOTHING}. Empty if there is no older form.
+   * Specifies the older form that is written in place of the annotated element at lower feature
+   * levels.
+   *
+   * <p>For an enum constant, the value is the name of another constant. For a permitted subtype, it
+   * is the name of a method without parameters that returns the older form. For a record component,
+   * it is {@link #NOTHING}.
+   *
+   * @return the older form, or an empty string if there is none
    */
   String instead() default "";
 }

@@ -2,10 +2,18 @@ package io.swarm4j.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** The place in a service that tasks take one after the other: a number, or a node. */
+/**
+ * Identifies a slot of a service. A slot is the position of one replica, which a succession of
+ * tasks occupies. It is identified by a number in a replicated service, and by a node in a global
+ * service.
+ */
 public sealed interface SlotKey extends Comparable<SlotKey> {
 
-  /** A slot of a replicated service, from 1; of a job, from 0. */
+  /**
+   * A numbered slot of a replicated service or job.
+   *
+   * @param number the number of the slot, starting at 1 for a service and at 0 for a job
+   */
   record Numbered(int number) implements SlotKey {
     @Override
     public boolean equals(@Nullable Object other) {
@@ -23,7 +31,11 @@ public sealed interface SlotKey extends Comparable<SlotKey> {
     }
   }
 
-  /** The slot of a global service on one node. */
+  /**
+   * The slot of a global service on one node.
+   *
+   * @param node the id of the node
+   */
   record OnNode(NodeId node) implements SlotKey {
     @Override
     public int hashCode() {

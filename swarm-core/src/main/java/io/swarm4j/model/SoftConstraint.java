@@ -3,14 +3,21 @@ package io.swarm4j.model;
 import java.util.Set;
 
 /**
- * A condition on a node that is preferred to hold. As text: {@code node.labels.disk==ssd
- * weight=20}.
+ * A constraint that the scheduler prefers a node to satisfy, but does not require. Its text form is
+ * {@code node.labels.disk==ssd weight=20}.
  *
- * @param constraint the condition
- * @param weight how much it counts beside other wishes, from 1 to 100
+ * @param constraint the preferred condition
+ * @param weight the weight relative to the service's other preferences, from 1 to 100
  */
 public record SoftConstraint(Constraint constraint, int weight) {
 
+  /**
+   * Creates and validates a soft constraint.
+   *
+   * @param constraint the preferred condition
+   * @param weight the weight relative to the service's other preferences, from 1 to 100
+   * @throws InvalidSpecException if the constraint is null, or the weight is out of range
+   */
   public SoftConstraint {
     Check.of("SoftConstraint")
         .present(constraint, "constraint")
@@ -19,9 +26,11 @@ public record SoftConstraint(Constraint constraint, int weight) {
   }
 
   /**
-   * Reads the text form; without a weight it is 1.
+   * Parses a soft constraint such as {@code node.labels.disk==ssd weight=20}.
    *
-   * @throws InvalidSpecException if it is malformed
+   * @param text a constraint, optionally followed by a weight. The default weight is 1
+   * @return the parsed soft constraint
+   * @throws InvalidSpecException if the text is malformed
    */
   public static SoftConstraint parse(String text) {
     RuleText rule =
@@ -29,7 +38,7 @@ public record SoftConstraint(Constraint constraint, int weight) {
     return new SoftConstraint(Constraint.parse(rule.subject()), rule.number(RuleText.WEIGHT, 1));
   }
 
-  /** The text form. */
+  /** Returns this soft constraint in the format that {@link #parse} reads. */
   @Override
   public String toString() {
     return constraint + RuleText.option(RuleText.WEIGHT, weight, 1);

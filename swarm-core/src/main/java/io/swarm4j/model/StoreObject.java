@@ -1,6 +1,6 @@
 package io.swarm4j.model;
 
-/** An object of the replicated state. */
+/** An immutable object in the swarm's replicated state, such as a service, task or node. */
 public sealed interface StoreObject
     permits Cluster,
         Config,
@@ -14,17 +14,21 @@ public sealed interface StoreObject
         UsageAccount,
         Volume {
 
-  /** Its identity, unique over all objects. */
+  /** {@return the id of this object, which is unique among all stored objects} */
   Id id();
 
-  /** Version and times. */
+  /** {@return the version, timestamps, scope and owner of this object} */
   Meta meta();
 
-  /** Name of the scope that it belongs to; empty for the default scope. */
+  /** {@return the name of this object's scope, or an empty string for the default scope} */
   default String scope() {
     return meta().scope();
   }
 
-  /** The same object with other version and times. */
+  /**
+   * {@return a copy of this object with the given metadata}
+   *
+   * @param meta the new metadata
+   */
   StoreObject withMeta(Meta meta);
 }

@@ -1,32 +1,46 @@
 package io.swarm4j.model;
 
 /**
- * A record of the program's own, as it is stored. Only managers have it.
+ * The stored form of an application-defined record, which is a named value in the swarm's
+ * replicated state. Only managers hold records. See {@code docs/records.md} in the manual.
  *
- * @param id its identity
- * @param meta version, times, scope and owner
- * @param kind what sort of record it is
- * @param name unique within its scope and kind
- * @param value what the codec of its kind has made of it
+ * @param id the id of the record
+ * @param meta the version, timestamps, scope and owner of the record
+ * @param kind the name of the record's type
+ * @param name the name of the record, which is unique within its scope and kind
+ * @param value the value, as encoded by the codec of the record's kind
  */
 @SinceLevel(3)
 public record StoredRecord(RecordId id, Meta meta, String kind, String name, Payload value)
     implements StoreObject {
 
-  /** Begins the kinds that the swarm keeps for itself; they count against no limit. */
+  /**
+   * The prefix of the record kinds that the swarm uses internally. Records of these kinds do not
+   * count against any limit.
+   */
   public static final String RESERVED = "swarm4j.";
 
-  /** A record that is not stored yet. */
+  /**
+   * {@return a new record that has not been stored yet}
+   *
+   * @param scope the name of the record's scope, or an empty string for the default scope
+   * @param kind the name of the record's type
+   * @param name the name of the record
+   * @param value the encoded value
+   */
   public static StoredRecord of(String scope, String kind, String name, Payload value) {
     return new StoredRecord(RecordId.of(scope, kind, name), Meta.NEW.in(scope), kind, name, value);
   }
 
-  /** Whether its kind is one of the swarm's own. */
+  /** {@return whether this record has a kind that the swarm uses internally} */
   public boolean isReserved() {
     return kind.startsWith(RESERVED);
   }
 
-  /** The same for a reader that may know that there is a value, but not which. */
+  /**
+   * {@return a copy of this record whose value is replaced by zeros} The result is for callers that
+   * may know that the record exists, but may not read it.
+   */
   public StoredRecord masked() {
     return new StoredRecord(id, meta, kind, name, value.masked());
   }

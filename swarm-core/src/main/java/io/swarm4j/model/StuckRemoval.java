@@ -5,19 +5,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a task has left on a node that could not be removed yet; the node keeps trying, ever less
- * often.
+ * A leftover of a task, such as a container, that its node has so far failed to remove. The node
+ * keeps retrying at increasing intervals.
  *
- * @param task whose it was; null if that cannot be told
- * @param name of what is left, such as that of a container
- * @param detail why the last attempt failed, in the words of the component that refused it
- * @param attempts how many failed so far, 1 or more
- * @param since when the first one failed
+ * @param task the id of the task that the leftover belongs to, or null if it is unknown
+ * @param name the name of the leftover, such as the name of a container
+ * @param detail the error of the most recent attempt, as reported by the component that failed
+ * @param attempts the number of failed attempts, at least 1
+ * @param since the time of the first failed attempt
  */
 public record StuckRemoval(
     @Nullable TaskId task, String name, String detail, int attempts, Instant since) {
 
-  /** All of them in one line; empty if there are none. */
+  /** Returns a one-line summary of the failed removals, or an empty string if there are none. */
   static String summary(List<StuckRemoval> all) {
     if (all.isEmpty()) {
       return "";

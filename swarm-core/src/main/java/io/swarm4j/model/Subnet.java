@@ -3,14 +3,21 @@ package io.swarm4j.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of addresses in CIDR form; host bits are kept, so that {@code 10.0.9.4/24} names an
- * address in its subnet.
+ * A range of IP addresses in CIDR notation. The host bits are preserved, so {@code 10.0.9.4/24}
+ * identifies both an address and its subnet.
  *
  * @param address an address inside the range
- * @param prefix number of leading bits that are common, 0 to 32 (IPv4) or 128 (IPv6)
+ * @param prefix the prefix length in bits, from 0 to 32 for IPv4 and from 0 to 128 for IPv6
  */
 public record Subnet(Ip address, int prefix) {
 
+  /**
+   * Creates and validates a subnet.
+   *
+   * @param address an address inside the range
+   * @param prefix the prefix length in bits, from 0 to 32 for IPv4 and from 0 to 128 for IPv6
+   * @throws InvalidSpecException if the prefix length is out of range
+   */
   public Subnet {
     Check.of("Subnet")
         .that(
@@ -22,9 +29,11 @@ public record Subnet(Ip address, int prefix) {
   }
 
   /**
-   * Reads {@code 10.0.9.0/24}.
+   * Parses a subnet such as {@code 10.0.9.0/24}.
    *
-   * @throws InvalidSpecException if the text is not in CIDR form
+   * @param text an IPv4 or IPv6 address, a slash and a prefix length
+   * @return the parsed subnet
+   * @throws InvalidSpecException if the text is not in CIDR notation
    */
   public static Subnet parse(String text) {
     int slash = text.indexOf('/');
@@ -40,7 +49,7 @@ public record Subnet(Ip address, int prefix) {
         Ip.parse(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
   }
 
-  /** The lowest address of the range. */
+  /** {@return the lowest address in this subnet} */
   public Ip first() {
     int free = bits() - prefix;
     long lowMask = free >= 64 ? 0 : -1L << free;
@@ -48,25 +57,37 @@ public record Subnet(Ip address, int prefix) {
     return new Ip(address.hi() & highMask, address.lo() & lowMask);
   }
 
-  /** How many addresses the range has; {@link Long#MAX_VALUE} if there are more than that. */
+  /** {@return the number of addresses in this subnet, capped at {@link Long#MAX_VALUE}} */
   public long size() {
     int free = bits() - prefix;
     return free >= 63 ? Long.MAX_VALUE : 1L << free;
   }
 
-  /** Whether {@code ip} lies in the range. */
+  /**
+   * {@return whether this subnet contains the given address}
+   *
+   * @param ip the address to test; null is contained in no subnet
+   */
   public boolean contains(@Nullable Ip ip) {
     return ip != null
         && ip.isV4() == address.isV4()
         && new Subnet(ip, prefix).first().equals(first());
   }
 
-  /** Whether all of another range lies in this one. */
+  /**
+   * {@return whether this subnet contains all addresses of another subnet}
+   *
+   * @param other the subnet to test
+   */
   public boolean covers(Subnet other) {
     return prefix <= other.prefix && contains(other.address);
   }
 
-  /** Whether the two ranges share an address. */
+  /**
+   * {@return whether this subnet and another subnet have at least one address in common}
+   *
+   * @param other the subnet to test
+   */
   public boolean overlaps(Subnet other) {
     return prefix <= other.prefix ? contains(other.address) : other.contains(address);
   }

@@ -4,20 +4,31 @@ import io.swarm4j.model.internal.Disclosure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Root of all exceptions that Swarm4J throws on purpose.
+ * The base class of the exceptions with which Swarm4J reports a failed operation.
  *
- * <p>Its children map one to one to what the Engine API answers: {@link InvalidSpecException} 400,
- * {@link PermissionDeniedException} 403, {@link NotFoundException} 404, {@link ConflictException}
- * 409, {@link UnavailableException} 503. A message never has a join token or a key, even if one was
- * given in place of something else.
+ * <p>The main subclasses correspond to status codes of the Engine API: {@link InvalidSpecException}
+ * to 400, {@link PermissionDeniedException} to 403, {@link NotFoundException} to 404, {@link
+ * ConflictException} to 409, and {@link UnavailableException} to 503. Join tokens and keys are
+ * removed from every message, in case a user passed one in the wrong field.
  */
 public class SwarmException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /**
+   * Creates an exception with the given message.
+   *
+   * @param message the detail message, from which join tokens and keys are removed
+   */
   public SwarmException(String message) {
     super(withoutCredentials(message));
   }
 
+  /**
+   * Creates an exception with the given message and cause.
+   *
+   * @param message the detail message, from which join tokens and keys are removed
+   * @param cause the underlying failure
+   */
   public SwarmException(String message, Throwable cause) {
     super(withoutCredentials(message), cause);
   }

@@ -5,25 +5,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a service's program in one of its slots. A task never restarts; a new one replaces it.
+ * One execution of a service's program in one of its slots. A task is never restarted. When it has
+ * finished, a new task replaces it.
  *
- * <p>It refers to its spec by service and version and carries no copy of it.
+ * <p>An instance is an immutable snapshot that any thread may read. Managers set the desired state,
+ * and the task's node reports the status. To keep tasks small, a task has no copy of its spec, but
+ * refers to a spec version of its {@link Service}.
  *
- * @param id its identity
- * @param meta version and times
- * @param serviceId the service it belongs to
- * @param specVersion which of the service's specs it runs
- * @param slot the place it takes
- * @param nodeId where it runs; null until it is assigned
- * @param desiredState the intended state; only managers set it, and it only moves forward
- * @param status how far it has come
- * @param attachments its addresses
- * @param assigned named or counted generic resources that it was given
- * @param iteration of a job, the run that it belongs to; 0 otherwise
- * @param generation revision of the store at which it was made: higher than that of every task that
- *     ran in its slot before, and so a fencing token
- * @param takeover how it takes over from the task before it in its slot; null if there was none, or
- *     that had ended
+ * @param id the id of the task
+ * @param meta the version, timestamps and scope of this object
+ * @param serviceId the id of the task's service
+ * @param specVersion the version of the service's spec that the task runs
+ * @param slot the slot that the task occupies
+ * @param nodeId the id of the task's node, or null until a node is chosen
+ * @param desiredState the state that the managers want the task to reach. It only moves forward
+ * @param status the observed state of the task
+ * @param attachments the task's addresses on its networks
+ * @param assigned the user-defined resources, such as GPUs, that are assigned to the task
+ * @param iteration the number of the job run that the task belongs to, or 0 if the service is not a
+ *     job
+ * @param generation the store revision at which the task was created. It is higher than that of
+ *     every earlier task in the slot, and therefore serves as a fencing token
+ * @param takeover how this task replaces the previous task of its slot, or null if no previous task
+ *     was still running
  */
 @RecordBuilder
 public record Task(
@@ -42,7 +46,23 @@ public record Task(
     @Nullable Takeover takeover)
     implements StoreObject, TaskBuilder.With {
 
-  /** A task that takes over from no other. */
+  /**
+   * Creates a task that does not replace a running task.
+   *
+   * @param id the id of the task
+   * @param meta the version, timestamps and scope of this object
+   * @param serviceId the id of the task's service
+   * @param specVersion the version of the service's spec that the task runs
+   * @param slot the slot that the task occupies
+   * @param nodeId the id of the task's node, or null until a node is chosen
+   * @param desiredState the state that the managers want the task to reach
+   * @param status the observed state of the task
+   * @param attachments the task's addresses on its networks
+   * @param assigned the user-defined resources, such as GPUs, that are assigned to the task
+   * @param iteration the number of the job run that the task belongs to, or 0 if the service is not
+   *     a job
+   * @param generation the store revision at which the task was created
+   */
   public Task(
       TaskId id,
       Meta meta,
@@ -72,6 +92,26 @@ public record Task(
         null);
   }
 
+  /**
+   * Creates a task. Null metadata is replaced by {@link Meta#NEW}, and null lists are treated as
+   * empty.
+   *
+   * @param id the id of the task
+   * @param meta the version, timestamps and scope of this object
+   * @param serviceId the id of the task's service
+   * @param specVersion the version of the service's spec that the task runs
+   * @param slot the slot that the task occupies
+   * @param nodeId the id of the task's node, or null until a node is chosen
+   * @param desiredState the state that the managers want the task to reach
+   * @param status the observed state of the task
+   * @param attachments the task's addresses on its networks
+   * @param assigned the user-defined resources, such as GPUs, that are assigned to the task
+   * @param iteration the number of the job run that the task belongs to, or 0 if the service is not
+   *     a job
+   * @param generation the store revision at which the task was created
+   * @param takeover how this task replaces the previous task of its slot, or null if no previous
+   *     task was still running
+   */
   public Task {
     meta = Copies.or(meta, Meta.NEW);
     attachments = Copies.list(attachments);
@@ -96,19 +136,25 @@ public record Task(
         takeover);
   }
 
-  /** How far it has come. */
+  /** {@return the observed state of this task} */
   public TaskState state() {
     return status.state();
   }
 
-  /** Whether a manager wants it to run now or soon. */
+  /**
+   * {@return whether the managers want this task to run now or soon, as opposed to being shut down
+   * or removed}
+   */
   public boolean isDesiredAlive() {
     return !desiredState.isAfter(TaskState.COMPLETE);
   }
 
   /**
-   * Where it is reached for one of its attachments: there, or at the address that its node gave for
-   * all of them.
+   * {@return the address at which this task is reachable on one of its networks} This is the
+   * address of the attachment, unless the node has reported a different address that applies to all
+   * of the task's networks.
+   *
+   * @param attachment one of this task's network attachments
    */
   public Ip reachedAt(Attachment attachment) {
     TaskStatus.ContainerStatus container = status.container();
@@ -117,8 +163,9 @@ public record Task(
   }
 
   /**
-   * Whether it was made to get the room that the task before it has on the same node, and was never
-   * told to start there.
+   * {@return whether this task is waiting to inherit the resources of its predecessor on the same
+   * node} This applies to a stop-first replacement that has not been told to start. Such a task
+   * does not count towards the node's load.
    */
   public boolean waitsForRoom() {
     return takeover != null
@@ -128,7 +175,10 @@ public record Task(
         && takeover.from().equals(nodeId);
   }
 
-  /** Whether it may still hold resources of its node: it was assigned and no end was reported. */
+  /**
+   * {@return whether this task may still hold resources on a node, because it has a node and has
+   * not reached a terminal state}
+   */
   public boolean holdsNode() {
     return nodeId != null && !state().isTerminal();
   }

@@ -4,55 +4,80 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What the health checks of a task have found out.
+ * The combined result of a task's health checks.
  *
- * <p>It is reported when one of its first three components changes, not with every probe.
+ * <p>A node reports the health only when the state, the readiness or the failing streak changes,
+ * not after every probe.
  *
- * @param state what they say together
- * @param ready whether the task may get traffic; never before it runs
- * @param failingStreak failures in a row of the check that fails the longest, counted up to its
- *     limit
- * @param log the last results, oldest first, at most {@value #MOST_RESULTS}
+ * @param state the overall state of all checks
+ * @param ready whether the task may receive traffic, which is never the case before it is running
+ * @param failingStreak the number of consecutive failures of the check that has been failing the
+ *     longest, capped at its number of retries
+ * @param log the most recent probe results, oldest first. At most {@value #MOST_RESULTS} are kept
  */
 public record TaskHealth(State state, boolean ready, int failingStreak, List<Result> log) {
-  /** How many results are kept. */
+  /** The maximum number of probe results in {@link #log()}. */
   public static final int MOST_RESULTS = 5;
 
-  /** How many characters of a probe's output are kept. */
+  /** The maximum number of characters that are kept of a probe's output. */
   public static final int MOST_OUTPUT = 512;
 
-  /** Before the first probe. */
+  /** The health of a task before its first probe has run. */
   public static final TaskHealth STARTING = new TaskHealth(State.STARTING, false, 0, List.of());
 
-  /** Of a task that runs, whose health was not told. */
+  /**
+   * The health that is assumed for a task that has passed its checks, but for which no details were
+   * reported.
+   */
   public static final TaskHealth PASSED = new TaskHealth(State.HEALTHY, true, 0, List.of());
 
+  /**
+   * Creates the health of a task. A null log is treated as empty.
+   *
+   * @param state the overall state of all checks
+   * @param ready whether the task may receive traffic, which is never the case before it is running
+   * @param failingStreak the number of consecutive failures of the check that has been failing the
+   *     longest, capped at its number of retries
+   * @param log the most recent probe results, oldest first
+   */
   public TaskHealth {
     log = Copies.list(log);
   }
 
-  /** The states of health, with Docker's names. */
+  /** The overall health state of a task. The names are the same as in Docker. */
   public enum State {
-    /** No check has failed for good, and not all have succeeded yet. */
+    /** Not all checks have succeeded yet, and no check has exhausted its retries. */
     STARTING,
-    /** All checks have succeeded. */
+    /** All health checks of the task have succeeded. */
     HEALTHY,
-    /** A check has failed as often in a row as it may. */
+    /** A check has reached its limit of consecutive failures. */
     UNHEALTHY
   }
 
   /**
-   * Outcome of one probe.
+   * The result of one execution of a probe.
    *
-   * @param check which check it belongs to: {@code health}, {@code startup}, {@code readiness} or
-   *     {@code liveness}
-   * @param start when it began
-   * @param end when it was over
-   * @param exitCode 0 if it succeeded; of a command its exit code; -1 if there was no answer in
-   *     time
-   * @param output the beginning of what it said
+   * @param check the name of the check, which is {@code health}, {@code startup}, {@code readiness}
+   *     or {@code liveness}
+   * @param start the time at which the probe started
+   * @param end the time at which the probe finished
+   * @param exitCode 0 if the probe succeeded, the exit code of a failed command, or -1 if the probe
+   *     did not respond in time
+   * @param output the beginning of the probe's output
    */
   public record Result(String check, Instant start, Instant end, int exitCode, String output) {
+    /**
+     * Creates a probe result, and truncates the output to {@value TaskHealth#MOST_OUTPUT}
+     * characters.
+     *
+     * @param check the name of the check, which is {@code health}, {@code startup}, {@code
+     *     readiness} or {@code liveness}
+     * @param start the time at which the probe started
+     * @param end the time at which the probe finished
+     * @param exitCode 0 if the probe succeeded, the exit code of a failed command, or -1 if the
+     *     probe did not respond in time
+     * @param output the beginning of the probe's output
+     */
     public Result {
       output = output.length() > MOST_OUTPUT ? output.substring(0, MOST_OUTPUT) : output;
     }

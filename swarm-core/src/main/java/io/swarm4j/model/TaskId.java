@@ -3,18 +3,28 @@ package io.swarm4j.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Identity of a task.
+ * The id of a task.
  *
- * <p>Tasks that were made together are also placed, started and removed together, and a swarm may
- * have a million of them. So their ids say where they lie in large tables: neighbours in {@link
- * #locality} are neighbours in memory. All other bits are random.
+ * <p>A swarm may have a million tasks, and tasks that are created together are usually also
+ * scheduled, started and removed together. Their ids therefore have adjacent {@link #locality()}
+ * values, so that large tables store them close together in memory. All other bits are random.
+ *
+ * @param hi the upper 64 bits
+ * @param lo the lower 64 bits
  */
 public record TaskId(long hi, long lo) implements Id {
 
-  /** Covers the lowest bits of {@link #locality}, which count the tasks made in a row. */
+  /**
+   * The mask for the lowest bits of {@link #locality()}, which number the tasks of a batch that
+   * were created consecutively.
+   */
   public static final int BATCH_MASK = 0xFF;
 
-  /** The 32 bits that order tasks in large tables; about as good as a hash code. */
+  /**
+   * {@return the 32 bits that determine the position of this task in large tables} Tasks that were
+   * created together have adjacent values. Otherwise the values are distributed about as well as
+   * hash codes.
+   */
   public int locality() {
     return (int) lo;
   }
@@ -37,7 +47,7 @@ public record TaskId(long hi, long lo) implements Id {
 
   @Override
   public int hashCode() {
-    return Long.hashCode(lo); // random, since the upper half of it is
+    return Long.hashCode(lo); // The upper 32 bits of lo are random, so the hash code is random too.
   }
 
   @Override

@@ -3,39 +3,40 @@ package io.swarm4j.model;
 import java.util.Locale;
 
 /**
- * States of a task, in the order in which it passes them; it never goes back.
+ * The states of a task, in lifecycle order. A task never returns to an earlier state.
  *
- * <p>Numbers and names are those of Docker. The same scale serves for the desired state, where only
- * {@link #READY}, {@link #RUNNING}, {@link #COMPLETE}, {@link #SHUTDOWN} and {@link #REMOVE} occur.
+ * <p>The names and numbers are the same as in Docker. This type also represents the desired state
+ * of a task, which is always {@link #READY}, {@link #RUNNING}, {@link #COMPLETE}, {@link #SHUTDOWN}
+ * or {@link #REMOVE}.
  */
 public enum TaskState {
-  /** Created by the orchestrator. */
+  /** The orchestrator has created the task. */
   NEW(0),
-  /** Has its addresses, waits for a node. */
+  /** The task has its network addresses and is waiting for a node. */
   PENDING(64),
-  /** Has a node. */
+  /** The scheduler has assigned the task to a node. */
   ASSIGNED(192),
-  /** The node took it. */
+  /** The node has accepted the task. */
   ACCEPTED(256),
-  /** Image, networks and mounts are fetched. */
+  /** The node is pulling the image and setting up networks and mounts. */
   PREPARING(320),
-  /** Could start at once. */
+  /** The task is prepared and can start immediately. */
   READY(384),
-  /** Started; if it has a health check, not yet healthy. */
+  /** The task is starting. A task with a health check stays in this state until it is healthy. */
   STARTING(448),
-  /** Runs and, if it has a health check, is healthy. */
+  /** The task is running, and has passed its health check if it has one. */
   RUNNING(512),
-  /** Ended by itself with success. */
+  /** The task's program exited successfully. */
   COMPLETE(576),
-  /** Stopped by the swarm. */
+  /** The swarm stopped the task. */
   SHUTDOWN(640),
-  /** Ended by itself with an error. */
+  /** The task's program exited with an error, or the task failed for another reason. */
   FAILED(704),
-  /** The node could not run it. */
+  /** The node could not run the task. */
   REJECTED(768),
-  /** Desired state only: to be ended and forgotten. */
+  /** The task is to be stopped and then deleted. This value occurs only as a desired state. */
   REMOVE(800),
-  /** Its node is lost for good. */
+  /** The swarm has given up on the task because its node was lost. */
   ORPHANED(832);
 
   private final int number;
@@ -44,27 +45,35 @@ public enum TaskState {
     this.number = number;
   }
 
-  /** The number in Docker's protocol. */
+  /** {@return the number that represents this state in Docker's protocol} */
   public int number() {
     return number;
   }
 
-  /** Whether the task has ended, by whichever way. */
+  /** {@return whether this state means that the task has finished, whether successfully or not} */
   public boolean isTerminal() {
     return compareTo(RUNNING) > 0;
   }
 
-  /** Whether this comes before {@code other}. */
+  /**
+   * {@return whether this state precedes the given state in the lifecycle}
+   *
+   * @param other the state to compare with
+   */
   public boolean isBefore(TaskState other) {
     return compareTo(other) < 0;
   }
 
-  /** Whether this comes after {@code other}. */
+  /**
+   * {@return whether this state follows the given state in the lifecycle}
+   *
+   * @param other the state to compare with
+   */
   public boolean isAfter(TaskState other) {
     return compareTo(other) > 0;
   }
 
-  /** The name in the Engine API, such as {@code running}. */
+  /** {@return the name of this state in the Engine API, such as {@code running}} */
   public String text() {
     return name().toLowerCase(Locale.ROOT);
   }

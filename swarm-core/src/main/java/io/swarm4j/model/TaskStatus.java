@@ -8,15 +8,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a task.
+ * The observed status of a task. The managers set it until the task is assigned to a node, and the
+ * node reports it from then on. Instances are immutable.
  *
- * @param state how far it has come
- * @param at when it came there
- * @param message short text as in Docker, such as {@code started}
- * @param err error text, empty if there is none
- * @param reason why it is not running, or does not serve; null while it does
- * @param container the thing that runs; null before there is one
- * @param health what its health checks say; null without a check, or before the first has started
+ * @param state the lifecycle state that the task has reached
+ * @param at the time at which the task reached that state
+ * @param message a short description in Docker's wording, such as {@code started}
+ * @param err the error message, or an empty string if there is none
+ * @param reason the reason why the task is not running or not serving, or null while it is serving
+ * @param container the status of the task's container or process, or null before it is created
+ * @param health the result of the task's health checks, or null if it has none or they have not
+ *     started
  */
 @RecordBuilder
 public record TaskStatus(
@@ -30,13 +32,37 @@ public record TaskStatus(
     implements TaskStatusBuilder.With {
   private static final String STOPPING = "stopping";
 
+  /**
+   * Creates a status. In any state other than {@link TaskState#RUNNING}, a null reason is replaced
+   * by {@link Reason.InProgress}.
+   *
+   * @param state the lifecycle state that the task has reached
+   * @param at the time at which the task reached that state
+   * @param message a short description in Docker's wording, such as {@code started}
+   * @param err the error message, or an empty string if there is none
+   * @param reason the reason why the task is not running or not serving, or null while it is
+   *     serving
+   * @param container the status of the task's container or process, or null before it is created
+   * @param health the result of the task's health checks, or null if it has none or they have not
+   *     started
+   */
   public TaskStatus {
     if (state != TaskState.RUNNING && reason == null) {
       reason = Reason.InProgress.of(state);
     }
   }
 
-  /** A status of a task without health checks. */
+  /**
+   * Creates a status without health check results.
+   *
+   * @param state the lifecycle state that the task has reached
+   * @param at the time at which the task reached that state
+   * @param message a short description in Docker's wording, such as {@code started}
+   * @param err the error message, or an empty string if there is none
+   * @param reason the reason why the task is not running or not serving, or null while it is
+   *     serving
+   * @param container the status of the task's container or process, or null before it is created
+   */
   public TaskStatus(
       TaskState state,
       Instant at,
@@ -47,14 +73,25 @@ public record TaskStatus(
     this(state, at, message, err, reason, container, null);
   }
 
-  /** A status without error or container. */
+  /**
+   * {@return a status that has no error, container or health}
+   *
+   * @param state the lifecycle state
+   * @param at the time at which the task reached that state
+   * @param message a short description in Docker's wording
+   */
   public static TaskStatus of(TaskState state, Instant at, String message) {
     return new TaskStatus(state, at, message, "", null, null);
   }
 
   /**
-   * The status of a task that its managers brought further; a wait for its turn in the slot
-   * continues.
+   * {@return a copy of this status in a later state, for a transition that the managers make} The
+   * reason and the error are cleared, unless the reason is a {@linkplain Reason#isHold() deliberate
+   * delay of the task's start}.
+   *
+   * @param newState the new lifecycle state
+   * @param newAt the time of the transition
+   * @param newMessage a short description in Docker's wording
    */
   public TaskStatus advance(TaskState newState, Instant newAt, String newMessage) {
     Reason kept = reason != null && reason.isHold() ? reason : null;
@@ -62,26 +99,41 @@ public record TaskStatus(
         newState, newAt, newMessage, kept == null ? "" : err, kept, container, health);
   }
 
-  /** The same with an error and its typed cause; null if nothing holds the task up any more. */
+  /**
+   * {@return a copy of this status with the given reason and error message}
+   *
+   * @param newReason the reason why the task is not running, or null if nothing blocks the task any
+   *     more
+   * @param newErr the error message, or an empty string for none
+   */
   public TaskStatus because(@Nullable Reason newReason, String newErr) {
     return new TaskStatus(state, at, message, newErr, newReason, container, health);
   }
 
-  /** The same for a task that does no more work but cannot end yet, for the given reason. */
+  /**
+   * {@return a copy of this status for a task that has stopped working, but cannot finish yet}
+   *
+   * @param since the time at which the task began to stop, which is ignored if it is already
+   *     stopping
+   * @param why a description of what keeps the task from finishing
+   */
   public TaskStatus stopping(Instant since, String why) {
     Instant begin = isStopping() ? at : since;
     return new TaskStatus(state, begin, STOPPING, why, new Reason.Stopped(why), container, health);
   }
 
   /**
-   * Whether its program has ended or was killed, and a part of it lives on, such as a thread that
-   * ignores interrupts. {@link #err} names that part.
+   * {@return whether the task's program has exited or was killed, but a part of it is still alive}
+   * An example is a thread that ignores interrupts. {@link #err()} names the remaining part.
    */
   public boolean isStopping() {
     return !state.isTerminal() && STOPPING.equals(message);
   }
 
-  /** Whether clients may be sent to it: it runs, in reach, and its health checks agree. */
+  /**
+   * {@return whether the task may receive traffic} A task is ready if it is running, is not
+   * stopping, has a reachable node, and passes its health checks.
+   */
   public boolean isReady() {
     return state == TaskState.RUNNING
         && !isStopping()
@@ -90,7 +142,7 @@ public record TaskStatus(
   }
 
   /**
-   * Whether it is {@linkplain #isReady ready} and listens on the ports that are declared for it.
+   * {@return whether the task is {@linkplain #isReady() ready} and listens on its declared ports}
    */
   public boolean isServing() {
     return isReady() && !(reason instanceof Reason.AwaitingHealth);
@@ -110,17 +162,17 @@ public record TaskStatus(
   }
 
   /**
-   * The container, process or code that runs a task.
+   * The status of the container, process or Java code that executes a task.
    *
-   * @param id identity given by the runtime
-   * @param pid process id, 0 where there is none
-   * @param exitCode exit code; null until it has ended
-   * @param exposedPorts TCP ports that it listens on, as far as the runtime knows
-   * @param address address at which its node reaches it, where that is none of the task's
-   *     attachments; null otherwise
-   * @param payloads versions of secrets and configs that it has in place
-   * @param result what its code has answered, see {@code JvmTask.result}; null unless it has
-   *     completed with one
+   * @param id the id that the runtime assigned
+   * @param pid the process id, or 0 if there is none
+   * @param exitCode the exit code, or null until the program has exited
+   * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+   * @param address the address at which the node reaches the task, or null if it uses the addresses
+   *     of the task's network attachments
+   * @param payloads the versions of the secrets and configs that the task currently has
+   * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
+   *     the task has completed with a result
    */
   public record ContainerStatus(
       String id,
@@ -130,12 +182,35 @@ public record TaskStatus(
       @Nullable Ip address,
       List<PayloadVersion> payloads,
       @Nullable Payload result) {
+    /**
+     * Creates a container status. Null lists are treated as empty.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     * @param address the address at which the node reaches the task, or null if it uses the
+     *     addresses of the task's network attachments
+     * @param payloads the versions of the secrets and configs that the task currently has
+     * @param result the value that the task's code passed to {@code JvmTask.result}, or null unless
+     *     the task has completed with a result
+     */
     public ContainerStatus {
       exposedPorts = Copies.list(exposedPorts);
       payloads = Copies.list(payloads);
     }
 
-    /** One without a result. */
+    /**
+     * Creates a container status without a result.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     * @param address the address at which the node reaches the task, or null if it uses the
+     *     addresses of the task's network attachments
+     * @param payloads the versions of the secrets and configs that the task currently has
+     */
     public ContainerStatus(
         String id,
         long pid,
@@ -146,18 +221,39 @@ public record TaskStatus(
       this(id, pid, exitCode, exposedPorts, address, payloads, null);
     }
 
-    /** The same with another result, or none. */
+    /**
+     * {@return a copy of this status with the given result}
+     *
+     * @param answer the result of the task's code, or null for none
+     */
     public ContainerStatus withResult(@Nullable Payload answer) {
       return new ContainerStatus(id, pid, exitCode, exposedPorts, address, payloads, answer);
     }
 
-    /** Of what is reached at the task's attachments. */
+    /**
+     * Creates the status of a container that is reachable at the task's network attachments, and
+     * has no secrets, configs or result.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     */
     public ContainerStatus(
         String id, long pid, @Nullable Integer exitCode, List<Integer> exposedPorts) {
       this(id, pid, exitCode, exposedPorts, null);
     }
 
-    /** One without secrets and configs. */
+    /**
+     * Creates the status of a container that has no secrets, configs or result.
+     *
+     * @param id the id that the runtime assigned
+     * @param pid the process id, or 0 if there is none
+     * @param exitCode the exit code, or null until the program has exited
+     * @param exposedPorts the TCP ports on which the task listens, as far as the runtime knows
+     * @param address the address at which the node reaches the task, or null if it uses the
+     *     addresses of the task's network attachments
+     */
     public ContainerStatus(
         String id,
         long pid,
@@ -167,22 +263,39 @@ public record TaskStatus(
       this(id, pid, exitCode, exposedPorts, address, List.of());
     }
 
-    /** The same once it has ended. */
+    /**
+     * {@return a copy of this status for a container that has exited}
+     *
+     * @param code the exit code
+     */
     public ContainerStatus ended(int code) {
       return withExitCode(code);
     }
 
-    /** The same with another exit code; null while it runs. */
+    /**
+     * {@return a copy of this status with the given exit code}
+     *
+     * @param code the exit code, or null while the container is running
+     */
     public ContainerStatus withExitCode(@Nullable Integer code) {
       return new ContainerStatus(id, pid, code, exposedPorts, address, payloads, result);
     }
 
-    /** The same at another address; null for the task's attachments. */
+    /**
+     * {@return a copy of this status with the given address}
+     *
+     * @param newAddress the address at which the node reaches the task, or null for the addresses
+     *     of the task's network attachments
+     */
     public ContainerStatus withAddress(@Nullable Ip newAddress) {
       return new ContainerStatus(id, pid, exitCode, exposedPorts, newAddress, payloads, result);
     }
 
-    /** The same that also listens on {@code port}. */
+    /**
+     * {@return a copy of this status whose exposed ports include the given port}
+     *
+     * @param port a TCP port on which the task listens
+     */
     public ContainerStatus withExposedPort(int port) {
       if (exposedPorts.contains(port)) {
         return this;
@@ -192,7 +305,11 @@ public record TaskStatus(
       return new ContainerStatus(id, pid, exitCode, ports, address, payloads, result);
     }
 
-    /** The same with other versions of secrets and configs. */
+    /**
+     * {@return a copy of this status with the given versions of secrets and configs}
+     *
+     * @param inPlace the versions that the task currently has
+     */
     public ContainerStatus withPayloads(List<PayloadVersion> inPlace) {
       return new ContainerStatus(id, pid, exitCode, exposedPorts, address, inPlace, result);
     }

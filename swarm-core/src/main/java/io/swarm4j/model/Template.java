@@ -20,15 +20,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A text with placeholders in double braces that are filled in for each task, in Docker's notation,
- * which is that of Go: {@code {{.Service.Name}}}, {@code {{index .Service.Labels "team"}}}, {@code
- * {{secret "password"}}}, {@code {{if eq .Task.Slot "1"}}primary{{else}}replica{{end}}}.
+ * A text with placeholders that are expanded for each task. The syntax is that of Go templates, as
+ * in Docker.
  *
- * <p>It has conditions, loops, variables and pipelines, but no named templates. Dashes inside the
- * braces trim the blanks around them. Immutable.
+ * <pre>{@code
+ * {{.Service.Name}}
+ * {{index .Service.Labels "team"}}
+ * {{secret "password"}}
+ * {{if eq .Task.Slot "1"}}primary{{else}}replica{{end}}
+ * }</pre>
+ *
+ * <p>Conditions, loops, variables and pipelines are supported, but named templates are not. A
+ * hyphen directly inside the braces trims the adjacent white space. Instances are immutable. See
+ * {@code docs/secrets.md} in the manual.
  */
 public final class Template {
-  /** Placeholders for what surrounds a task. */
+  /**
+   * The names of the service, node and task fields that a template can refer to, apart from the
+   * service's labels.
+   */
   public static final Set<String> FIELDS =
       Set.of(
           "Service.ID",
@@ -48,7 +58,13 @@ public final class Template {
   private final boolean secret;
   private final int length;
 
-  /** A look-up by name: {@code secret}, {@code config} or {@code env}. */
+  /**
+   * A call from a template to a function that looks up a value by name.
+   *
+   * @param function the name of the function, which is {@code secret}, {@code config} or {@code
+   *     env}
+   * @param argument the name of the secret, config or environment variable
+   */
   public record Call(String function, String argument) {}
 
   private Template(String text, boolean secret) {
@@ -64,31 +80,51 @@ public final class Template {
             });
   }
 
-  /** What placeholders stand for. */
+  /** Supplies the values of a template's placeholders for one task. */
   public interface Values {
 
-    /** The value of one of {@link #FIELDS}. */
+    /**
+     * {@return the value of a field}
+     *
+     * @param name one of the names in {@link Template#FIELDS}, such as {@code Task.Slot}
+     */
     String field(String name);
 
-    /** Labels of the service. */
+    /** {@return the labels of the task's service} */
     Map<String, String> labels();
 
-    /** The outcome of a look-up; null if there is nothing of that name. */
+    /**
+     * Looks up a secret, config or environment variable.
+     *
+     * @param call the function and the name to look up
+     * @return the value, or null if nothing with that name exists
+     */
     @Nullable String call(Call call);
   }
 
   /**
-   * What the templates of one task may cost together; each expansion draws on it. Not thread-safe.
+   * Limits the total work and output of expanding all templates of one task. Each expansion
+   * consumes a part of the budget. This class is not thread-safe.
    */
   @Internal
   public static final class Budget {
-    /** Characters that the placeholders of a new spec may produce for a task. */
+    /**
+     * The maximum number of characters that all placeholders of a task may produce when a new spec
+     * is validated.
+     */
     public static final int OUTPUT = 4 << 20;
 
-    /** Characters that its templates may have, read and compute; each step counts as some. */
+    /**
+     * The maximum work for all templates of a task when a new spec is validated. Work is measured
+     * in characters that are read or computed, plus a fixed amount for each evaluation step.
+     */
     public static final int WORK = 20_000_000;
 
-    /** Real values are longer than samples, and 0.2.0 stored specs with a limit per template. */
+    /**
+     * The factor by which a node's limits exceed those for validating a spec. Real values can be
+     * longer than the samples used in validation, and version 0.2.0 accepted specs under a separate
+     * limit for each template.
+     */
     private static final int HEADROOM = 5;
 
     private final long mostWork;
@@ -96,23 +132,34 @@ public final class Template {
     private long work;
     private long output;
 
-    /** The budget of a task on its node, which has headroom over that of a new spec. */
+    /**
+     * Creates the budget for expanding a task's templates on its node, which is five times {@link
+     * #WORK} and {@link #OUTPUT}.
+     */
     public Budget() {
       this((long) HEADROOM * WORK, (long) HEADROOM * OUTPUT);
     }
 
-    /** A budget with other limits, in characters. */
+    /**
+     * Creates a budget with the given limits.
+     *
+     * @param mostWork the maximum work, in characters
+     * @param mostOutput the maximum output, in characters
+     */
     public Budget(long mostWork, long mostOutput) {
       this.mostWork = mostWork;
       this.mostOutput = mostOutput;
     }
 
-    /** The work that was done so far. */
+    /** {@return the work that has been consumed so far, in characters} */
     public long spent() {
       return work;
     }
 
-    /** Whether an expansion has failed for lack of it. */
+    /**
+     * {@return whether the work or the output has exceeded its limit, which makes an expansion
+     * fail}
+     */
     public boolean isExhausted() {
       return work > mostWork || output > mostOutput;
     }
@@ -131,24 +178,41 @@ public final class Template {
     }
   }
 
-  /** Reads a text; what is wrong with it is told by {@link #faults}. */
+  /**
+   * Parses a template. Syntax errors do not cause an exception here, but are reported by {@link
+   * #faults}.
+   *
+   * @param text the text of the template
+   * @return the parsed template
+   */
   public static Template of(String text) {
     return new Template(text, false);
   }
 
-  /** The same for a text that must not show in faults. */
+  /**
+   * Parses a template whose text is confidential, so that its faults do not quote the placeholders.
+   *
+   * @param text the text of the template
+   * @return the parsed template
+   */
   public static Template ofSecret(String text) {
     return new Template(text, true);
   }
 
-  /** Whether there are no placeholders. */
+  /**
+   * {@return whether this template is valid and constant, so that its output does not depend on the
+   * task}
+   */
   public boolean isPlain() {
     return mistakes.isEmpty()
         && parts.stream().noneMatch(Block.class::isInstance)
         && certain().allMatch(Literal.class::isInstance);
   }
 
-  /** The service's labels that it needs in any case; {@code index} needs none. */
+  /**
+   * {@return the keys of the service labels that this template always requires} Labels that are
+   * read only conditionally or through {@code index} are not included.
+   */
   public List<String> labels() {
     String prefix = Group.LABELS + ".";
     return certain()
@@ -162,7 +226,10 @@ public final class Template {
         .toList();
   }
 
-  /** The look-ups that it makes in any case. */
+  /**
+   * {@return the lookups of secrets, configs and environment variables that this template always
+   * performs} Lookups that are conditional or have a computed name are not included.
+   */
   public List<Call> calls() {
     return certain()
         .flatMap(
@@ -176,7 +243,7 @@ public final class Template {
         .toList();
   }
 
-  /** The terms that depend on no condition. */
+  /** Returns the terms that are evaluated in every expansion, regardless of any condition. */
   private Stream<Term> certain() {
     return parts.stream()
         .filter(part -> !(part instanceof Text))
@@ -194,7 +261,12 @@ public final class Template {
         call.arguments().stream().limit(lazy ? 1 : Long.MAX_VALUE).flatMap(Template::certain));
   }
 
-  /** What is not understood, as faults of {@code component}; empty if all is well. */
+  /**
+   * {@return the errors that were found while parsing this template, or an empty list if there are
+   * none}
+   *
+   * @param component the path of the field that contains the template, for use in the faults
+   */
   public List<Fault> faults(String component) {
     return mistakes.stream().map(each -> fault(component, each.getKey(), each.getValue())).toList();
   }
@@ -204,20 +276,28 @@ public final class Template {
   }
 
   /**
-   * Fills the placeholders in. As in Docker, {@code env} and {@code index} give an empty string for
-   * a variable or a label that there is not.
+   * Expands this template with a new default {@link Budget}. As in Docker, {@code env} and {@code
+   * index} yield an empty string for a missing variable or label.
    *
-   * @param component what the text belongs to, for the error
-   * @throws InvalidSpecException if a placeholder is unknown or has no value
+   * @param component the path of the field that contains the template, for use in errors
+   * @param values the source of the placeholders' values
+   * @return the expanded text
+   * @throws InvalidSpecException if the template is malformed, a placeholder is unknown or has no
+   *     value, or the budget is exhausted
    */
   public String expand(String component, Values values) {
     return expand(component, values, new Budget());
   }
 
   /**
-   * The same within a budget that several templates share.
+   * Expands this template within a budget that several templates can share.
    *
-   * @throws InvalidSpecException also if the budget is exhausted
+   * @param component the path of the field that contains the template, for use in errors
+   * @param values the source of the placeholders' values
+   * @param budget the budget that the expansion consumes
+   * @return the expanded text
+   * @throws InvalidSpecException if the template is malformed, a placeholder is unknown or has no
+   *     value, or the budget is exhausted
    */
   public String expand(String component, Values values, Budget budget) {
     try {

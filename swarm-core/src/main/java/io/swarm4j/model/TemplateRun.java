@@ -22,12 +22,15 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Fills a {@link Template} in, once. */
+/** Performs one expansion of a {@link Template} by evaluating its syntax tree. */
 final class TemplateRun {
-  /** What each step counts for, so that loops in loops end, too. */
+  /**
+   * The fixed work that each evaluation step costs, so that even nested loops without output
+   * exhaust the budget.
+   */
   private static final int WORK_OF_STEP = 20;
 
-  /** The most characters that urlquery makes of one. */
+  /** The maximum number of characters that {@code urlquery} produces for one input character. */
   private static final int URL_GROWTH = 9;
 
   private static final String OF_SERVICE =
@@ -38,7 +41,10 @@ final class TemplateRun {
   private final BiConsumer<String, Mistake> mistakes;
   private final StringBuilder out = new StringBuilder();
 
-  /** The variables of the blocks, the innermost first; the dot is one of them. */
+  /**
+   * The variables of the enclosing template blocks, innermost first. The current value, {@code .},
+   * is stored like a variable.
+   */
   private final Deque<Map<String, Object>> scopes = new ArrayDeque<>();
 
   private @Nullable Map<String, String> labels;
@@ -51,9 +57,9 @@ final class TemplateRun {
   }
 
   /**
-   * The outcome.
+   * Evaluates the parts of a template and returns the expanded text.
    *
-   * @param mistakes is told each action that has no value
+   * @param mistakes receives the source text and the error of each action that cannot be evaluated
    */
   static String of(
       List<Part> parts,
@@ -84,7 +90,7 @@ final class TemplateRun {
     }
   }
 
-  /** A mistake, and what it is of. */
+  /** Carries an evaluation error together with the source text of the action that caused it. */
   private static final class Located extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -130,7 +136,9 @@ final class TemplateRun {
     }
   }
 
-  /** Runs the body of a block once, or else what comes after its {@code else}. */
+  /**
+   * Evaluates either the body or the {@code else} branch of a block once, in a new variable scope.
+   */
   private void turn(Block block, boolean body, Object key, Object value) {
     spend(0);
     scopes.push(new HashMap<>());
@@ -240,13 +248,18 @@ final class TemplateRun {
         TemplateFunctions.string(TemplateFunctions.count(name, arguments, 1, 1).get(0));
     String found = values.call(new Template.Call(name, argument));
     if (found == null && !name.equals("env")) {
-      // By its source: the argument may be the content of a secret.
+      // The error quotes the action's source instead of the argument, because the argument may be
+      // the content of a secret.
       throw new Mistake(Fault.Code.UNKNOWN_REFERENCE, OF_SERVICE);
     }
     return Objects.requireNonNullElse(found, "");
   }
 
-  /** The last if none is; those after it are not looked at. */
+  /**
+   * Evaluates the terms in order, and returns the first value whose truth equals {@code truth}, or
+   * the last value if there is no such value. This gives {@code and} and {@code or} their
+   * short-circuit behavior.
+   */
   private Object firstThatIs(boolean truth, List<Term> terms) {
     Object value = truth;
     for (Term term : terms) {

@@ -3,19 +3,33 @@ package io.swarm4j.model;
 import java.util.Set;
 
 /**
- * How the tasks of a service may be distributed over the values of a node attribute. As text:
- * {@code node.labels.zone skew=1 replicas=3 weight=50}.
+ * Limits how the tasks of a service are distributed over the values of a node attribute, such as
+ * zones. The text form is {@code node.labels.zone skew=1 replicas=3 weight=50}. See {@code
+ * docs/placement.md} in the manual.
  *
- * @param attribute as in a {@link Constraint}, such as {@code node.labels.zone}
- * @param maxSkew by how many tasks a value may exceed the one with the fewest, among the values of
- *     the nodes that may run the service; 0 for no limit
- * @param maxReplicas most tasks on the nodes of one value; 0 for no limit
- * @param weight how much it counts as a wish, from 1 to 100; 0 if it must hold
+ * @param attribute the name of the {@link NodeAttribute} that groups the nodes, such as {@code
+ *     node.labels.zone}
+ * @param maxSkew the number of tasks by which a group may exceed the group with the fewest tasks,
+ *     or 0 for no limit. Only groups with a node that may run the service are compared
+ * @param maxReplicas the maximum number of tasks in one group, or 0 for no limit
+ * @param weight the weight of a preferred limit, from 1 to 100, or 0 for a required limit
  */
 public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int weight) {
   private static final String SKEW = "skew";
   private static final String REPLICAS = "replicas";
 
+  /**
+   * Creates and validates a topology limit.
+   *
+   * @param attribute the name of the {@link NodeAttribute} that groups the nodes, such as {@code
+   *     node.labels.zone}
+   * @param maxSkew the number of tasks by which a group may exceed the group with the fewest tasks,
+   *     or 0 for no limit
+   * @param maxReplicas the maximum number of tasks in one group, or 0 for no limit
+   * @param weight the weight of a preferred limit, from 1 to 100, or 0 for a required limit
+   * @throws InvalidSpecException if the attribute is unknown, a number is out of range, or both
+   *     {@code maxSkew} and {@code maxReplicas} are 0
+   */
   public TopologyLimit {
     Affinity.checkRule(Check.of("TopologyLimit").present(attribute, "attribute"), attribute, weight)
         .that(maxSkew >= 0, "maxSkew", maxSkew, "1 or more, 0 for no limit")
@@ -29,25 +43,46 @@ public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int 
         .orThrow();
   }
 
-  /** The number of tasks on the nodes of each value differs by at most {@code maxSkew}. */
+  /**
+   * {@return a required limit that spreads tasks evenly over the values of a node attribute}
+   *
+   * @param attribute the attribute that groups the nodes, such as {@code node.labels.zone}
+   * @param maxSkew the maximum difference between the task counts of two groups, at least 1
+   * @throws InvalidSpecException if the attribute is unknown, or the skew is less than 1
+   */
   public static TopologyLimit skew(String attribute, int maxSkew) {
     return new TopologyLimit(attribute, maxSkew, 0, 0);
   }
 
-  /** At most {@code maxReplicas} tasks on the nodes of each value. */
+  /**
+   * {@return a required limit on the number of tasks for each value of a node attribute}
+   *
+   * @param attribute the attribute that groups the nodes, such as {@code node.labels.zone}
+   * @param maxReplicas the maximum number of tasks in one group, at least 1
+   * @throws InvalidSpecException if the attribute is unknown, or the number is less than 1
+   */
   public static TopologyLimit replicas(String attribute, int maxReplicas) {
     return new TopologyLimit(attribute, 0, maxReplicas, 0);
   }
 
-  /** The same as a wish. */
+  /**
+   * {@return a copy of this limit that the scheduler treats as a preference with the given weight}
+   *
+   * @param newWeight the weight relative to other preferences, from 1 to 100, or 0 to make the
+   *     limit required
+   * @throws InvalidSpecException if the weight is out of range
+   */
   public TopologyLimit wish(int newWeight) {
     return new TopologyLimit(attribute, maxSkew, maxReplicas, newWeight);
   }
 
   /**
-   * Reads the text form.
+   * Parses a topology limit such as {@code node.labels.zone skew=1}.
    *
-   * @throws InvalidSpecException if it is malformed
+   * @param text a node attribute, followed by the options {@code skew}, {@code replicas} or both,
+   *     and optionally by {@code weight}
+   * @return the parsed limit
+   * @throws InvalidSpecException if the text is malformed
    */
   public static TopologyLimit parse(String text) {
     RuleText rule =
@@ -63,12 +98,12 @@ public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int 
         rule.number(RuleText.WEIGHT, 0));
   }
 
-  /** Whether it holds for every task, or is a wish only. */
+  /** {@return whether the scheduler must satisfy this limit, rather than only prefer to} */
   public boolean isRequired() {
     return weight == 0;
   }
 
-  /** The text form. */
+  /** Returns this limit in the format that {@link #parse} reads. */
   @Override
   public String toString() {
     return attribute

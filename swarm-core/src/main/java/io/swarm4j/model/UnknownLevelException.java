@@ -1,10 +1,17 @@
 package io.swarm4j.model;
 
-/** A swarm's state is at a {@link FeatureLevel} that this version does not know. */
+/**
+ * Thrown when the state of a swarm has a {@link FeatureLevel} that is too high for this version of
+ * Swarm4J.
+ */
 public final class UnknownLevelException extends SwarmException {
   private static final long serialVersionUID = 1L;
 
-  /** Names the level, and those that are known. */
+  /**
+   * Creates an exception whose message names the swarm's level and the highest supported level.
+   *
+   * @param level the feature level of the swarm
+   */
   public UnknownLevelException(int level) {
     super(
         "the swarm is at feature level "

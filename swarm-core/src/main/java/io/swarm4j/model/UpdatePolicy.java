@@ -7,25 +7,50 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an update or a rollback replaces the tasks of a service.
+ * Specifies how a rolling update or rollback replaces the tasks of a service.
  *
- * @param parallelism number of slots that are updated at the same time; 0 for all
- * @param delay pause after each replaced slot
- * @param failureAction what happens when too many new tasks fail
- * @param monitor time after a task's start during which its end counts as a failure
- * @param maxFailureRatio share of slots, 0 to 1, that may fail before {@code failureAction}
- * @param order whether the old task ends before the new one starts
- * @param progressDeadline the update fails if no slot is finished for this long; null for no limit
- * @param whilePaused whether a slot gets a new task when its task ends while the update is paused
- * @param before names of jobs that run once for each release, one after the other, before its first
- *     task starts; within a stack, their names in the stack will do
- * @param canaries number of extra tasks that run a new release beside the old one until it is
- *     promoted; see {@link #canariesOf}
- * @param canaryShare percentage of new connections that the canaries get together, 0 to 100; null
- *     gives each of them as many as any other task
- * @param promoteAfter a release is promoted when its canaries have been ready for this long; null
- *     for promotion by hand
- * @param approval whether a release waits for its promotion even if it has no canaries
+ * <pre>{@code
+ * UpdatePolicy policy =
+ *     UpdatePolicy.builder()
+ *         .parallelism(2)
+ *         .order(UpdatePolicy.UpdateOrder.START_FIRST)
+ *         .failureAction(UpdatePolicy.FailureAction.ROLLBACK)
+ *         .build();
+ * swarm.services().update("web", spec -> spec.withImage("shop:2").withUpdate(policy));
+ * }</pre>
+ *
+ * <p>Start from {@link #builder()} or {@link #DEFAULT}, which have the defaults given below. See
+ * {@code docs/updates.md} in the manual.
+ *
+ * <p>A change to what the tasks run is called a release. The components from {@code before} onwards
+ * hold a release back until jobs have completed, canary tasks are ready, or a user has approved it.
+ * See {@code docs/releases.md} in the manual.
+ *
+ * @param parallelism the number of slots that are updated at the same time, or 0 for all slots. The
+ *     default is 1
+ * @param delay the pause after each updated slot; null means no pause
+ * @param failureAction the action to take when too many new tasks fail; null means {@link
+ *     FailureAction#PAUSE}
+ * @param monitor the time after a new task's start during which its exit counts as a failure of the
+ *     update; null means 5 seconds
+ * @param maxFailureRatio the fraction of slots, from 0 to 1, that may fail without triggering
+ *     {@code failureAction}. The default is 0
+ * @param order whether the old task stops before the new task starts; null means {@link
+ *     UpdateOrder#STOP_FIRST}
+ * @param progressDeadline the time after which the update fails if no slot has been completed
+ *     meanwhile, or null for no limit
+ * @param whilePaused whether a task that exits during a paused update is replaced; null means
+ *     {@link WhilePaused#REFILL}
+ * @param before the names of the jobs that run in this order before the first task of each release
+ *     starts. A service in a stack may use the jobs' short names. There are none by default
+ * @param canaries the number of extra tasks that run a new release alongside the old tasks until it
+ *     is promoted, from 0 to 1000. The default is 0. See {@link #canariesOf}
+ * @param canaryShare the percentage of new connections that all canaries together receive, from 0
+ *     to 100, or null to treat each canary like any other task
+ * @param promoteAfter the time for which all canaries must be ready before the release is promoted
+ *     automatically, or null for manual promotion
+ * @param approval whether a release waits for its promotion even if it has no canaries. The default
+ *     is false
  */
 @RecordBuilder
 public record UpdatePolicy(
@@ -44,31 +69,49 @@ public record UpdatePolicy(
     @SinceLevel(3) boolean approval)
     implements UpdatePolicyBuilder.With {
 
-  /** The most canaries there can be: a whole second set of tasks, as for blue/green. */
+  /**
+   * The maximum number of canaries. Use this value to run a complete second set of tasks, as in a
+   * blue/green deployment.
+   */
   public static final int ALL_CANARIES = 1000;
 
-  /** What happens when too many new tasks fail. */
+  /** The action to take when more new tasks fail during an update than the policy tolerates. */
   public enum FailureAction {
+    /** The update is paused until a user resumes or replaces it. This is the default. */
     PAUSE,
+    /** The update continues despite the failures. */
     CONTINUE,
+    /**
+     * The service is rolled back to the last release that was rolled out completely. A rollback
+     * that fails is paused instead.
+     */
     ROLLBACK
   }
 
-  /** Whether the old task ends before the new one starts. */
+  /** The order in which an update stops the old task and starts the new task of a slot. */
   public enum UpdateOrder {
+    /** The old task is stopped before the new task starts. This is the default. */
     STOP_FIRST,
+    /** The new task starts first, and the old task is stopped once the new task is ready. */
     START_FIRST
   }
 
-  /** What happens to a slot when its task ends while an update is paused. */
+  /** Specifies whether a task that exits while an update is paused is replaced. */
   public enum WhilePaused {
-    /** It gets a task with the new spec, under the restart policy, as in Docker. */
+    /**
+     * The slot receives a task with the new spec according to the restart policy, as in Docker.
+     * This is the default.
+     */
     REFILL,
-    /** It stays empty until the update continues or the service gets another spec. */
+    /** The slot stays empty until the update resumes or the service receives another spec. */
     HOLD
   }
 
-  /** Docker's defaults: one slot at a time, no delay, pause on the first failure within 5 s. */
+  /**
+   * The default policy, which is the same as Docker's. It updates one slot at a time without a
+   * delay, stops the old task first, and pauses as soon as a new task fails within 5 seconds of its
+   * start.
+   */
   public static final UpdatePolicy DEFAULT =
       new UpdatePolicy(
           1,
@@ -80,7 +123,26 @@ public record UpdatePolicy(
           null,
           WhilePaused.REFILL);
 
-  /** A policy that holds no release. */
+  /**
+   * Creates a policy that starts replacing tasks immediately, without waiting for jobs, canaries or
+   * approval.
+   *
+   * @param parallelism the number of slots that are updated at the same time, or 0 for all slots
+   * @param delay the pause after each updated slot; null means no pause
+   * @param failureAction the action to take when too many new tasks fail; null means {@link
+   *     FailureAction#PAUSE}
+   * @param monitor the time after a new task's start during which its exit counts as a failure of
+   *     the update; null means 5 seconds
+   * @param maxFailureRatio the fraction of slots, from 0 to 1, that may fail without triggering
+   *     {@code failureAction}
+   * @param order whether the old task stops before the new task starts; null means {@link
+   *     UpdateOrder#STOP_FIRST}
+   * @param progressDeadline the time after which the update fails if no slot has been completed
+   *     meanwhile, or null for no limit
+   * @param whilePaused whether a task that exits during a paused update is replaced; null means
+   *     {@link WhilePaused#REFILL}
+   * @throws InvalidSpecException if a value is out of range
+   */
   public UpdatePolicy(
       int parallelism,
       Duration delay,
@@ -106,6 +168,34 @@ public record UpdatePolicy(
         false);
   }
 
+  /**
+   * Creates and validates an update policy.
+   *
+   * @param parallelism the number of slots that are updated at the same time, or 0 for all slots
+   * @param delay the pause after each updated slot; null means no pause
+   * @param failureAction the action to take when too many new tasks fail; null means {@link
+   *     FailureAction#PAUSE}
+   * @param monitor the time after a new task's start during which its exit counts as a failure of
+   *     the update; null means 5 seconds
+   * @param maxFailureRatio the fraction of slots, from 0 to 1, that may fail without triggering
+   *     {@code failureAction}
+   * @param order whether the old task stops before the new task starts; null means {@link
+   *     UpdateOrder#STOP_FIRST}
+   * @param progressDeadline the time after which the update fails if no slot has been completed
+   *     meanwhile, or null for no limit
+   * @param whilePaused whether a task that exits during a paused update is replaced; null means
+   *     {@link WhilePaused#REFILL}
+   * @param before the names of the jobs that run in this order before the first task of each
+   *     release starts
+   * @param canaries the number of extra tasks that run a new release alongside the old tasks until
+   *     it is promoted, from 0 to 1000
+   * @param canaryShare the percentage of new connections that all canaries together receive, from 0
+   *     to 100, or null to treat each canary like any other task
+   * @param promoteAfter the time for which all canaries must be ready before the release is
+   *     promoted automatically, or null for manual promotion
+   * @param approval whether a release waits for its promotion even if it has no canaries
+   * @throws InvalidSpecException if a value is out of range, or a job name is malformed or repeated
+   */
   public UpdatePolicy {
     before = Copies.list(before);
     delay = Copies.or(delay, Duration.ZERO);
@@ -140,17 +230,25 @@ public record UpdatePolicy(
         .orThrow();
   }
 
-  /** Whether a new release waits for jobs or for its promotion before it replaces any task. */
+  /**
+   * {@return whether a new spec must wait for jobs, canaries or approval before it replaces any
+   * task}
+   */
   public boolean holdsReleases() {
     return !before.isEmpty() || canaries > 0 || approval;
   }
 
-  /** The number of canaries beside a number of tasks: never more than these. */
+  /**
+   * {@return the number of canary tasks for a service of the given size, which never exceeds that
+   * size}
+   *
+   * @param tasks the number of regular tasks of the service
+   */
   public int canariesOf(int tasks) {
     return Math.min(canaries, tasks);
   }
 
-  /** Returns a builder with default values. */
+  /** {@return a new builder that has the values of {@link #DEFAULT}} */
   public static UpdatePolicyBuilder builder() {
     return UpdatePolicyBuilder.builder(DEFAULT);
   }

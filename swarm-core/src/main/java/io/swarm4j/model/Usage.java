@@ -3,22 +3,28 @@ package io.swarm4j.model;
 import java.time.Duration;
 
 /**
- * What a task uses, or the sum over the tasks of a service or scope. CPU time and {@code
- * connections} are cumulative and include ended tasks; the other figures are of one moment.
+ * The resource usage of a task, or the total usage of the tasks of a service or scope. {@code cpu}
+ * and {@code connections} are cumulative and include finished tasks. The other components are
+ * current values. See {@code docs/usage.md} in the manual.
  *
- * @param cpu CPU time used so far
- * @param memoryBytes memory in use; 0 for Java code, which shares the heap of its node
- * @param processes processes, or threads of Java code and of containers
- * @param openConnections connections from clients that are open
- * @param connections connections from clients so far
+ * @param cpu the CPU time consumed so far
+ * @param memoryBytes the memory in use, in bytes. It is 0 for Java code, which shares the heap of
+ *     its node
+ * @param processes the number of processes, or the number of threads for Java code and containers
+ * @param openConnections the number of client connections that are currently open
+ * @param connections the number of client connections so far
  */
 public record Usage(
     Duration cpu, long memoryBytes, long processes, long openConnections, long connections) {
 
-  /** Nothing was used. */
+  /** The usage in which all values are zero. */
   public static final Usage NONE = new Usage(Duration.ZERO, 0, 0, 0, 0);
 
-  /** The sum of both. */
+  /**
+   * {@return the component-wise sum of this usage and another}
+   *
+   * @param other the usage to add
+   */
   public Usage plus(Usage other) {
     return new Usage(
         cpu.plus(other.cpu),

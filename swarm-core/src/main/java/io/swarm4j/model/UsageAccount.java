@@ -3,12 +3,18 @@ package io.swarm4j.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stored cumulative usage: of one task, of the deleted tasks of a service, or of the deleted
- * services of a scope. Each unit is in exactly one account, so a total is a sum of accounts. They
- * are objects of their own, so that counting changes the version of no task or service.
+ * A stored total of cumulative usage. An account covers one task, the deleted tasks of a service,
+ * or the deleted services of a scope.
  *
- * @param service null in the account of a scope
- * @param task null in the account of a service or scope
+ * <p>All usage is recorded in exactly one account, so any total is a sum of accounts. Accounts are
+ * separate objects so that recording usage does not change the version of a task or service.
+ *
+ * @param id the id of the account
+ * @param meta the version, timestamps and scope of this object
+ * @param service the id of the service, or null in the account of a scope
+ * @param task the id of the task, or null in the account of a service or scope
+ * @param cpuNanos the CPU time consumed, in nanoseconds
+ * @param connections the number of client connections
  */
 @Internal
 @SinceLevel(3)
@@ -26,7 +32,12 @@ public record UsageAccount(
     return new UsageAccount(id, newMeta, service, task, cpuNanos, connections);
   }
 
-  /** The same with more CPU time and connections. */
+  /**
+   * {@return a copy of this account with the given usage added}
+   *
+   * @param moreNanos the additional CPU time, in nanoseconds
+   * @param moreConnections the number of additional connections
+   */
   public UsageAccount plus(long moreNanos, long moreConnections) {
     return new UsageAccount(
         id, meta, service, task, cpuNanos + moreNanos, connections + moreConnections);

@@ -11,10 +11,14 @@ package io.swarm4j.model;
 @SinceLevel(3)
 public record UsageAccountId(long hi, long lo) implements Id {
 
-  /** That of the default scope, which has no id. */
+  /** The id of the usage account of the default scope, which has no id of its own. */
   public static final UsageAccountId DEFAULT_SCOPE = new UsageAccountId(0, 0);
 
-  /** That of a task, service or scope. */
+  /**
+   * {@return the id of the usage account of a task, service or scope}
+   *
+   * @param owner the id of the task, service or scope
+   */
   public static UsageAccountId of(Id owner) {
     return new UsageAccountId(owner.hi(), owner.lo());
   }

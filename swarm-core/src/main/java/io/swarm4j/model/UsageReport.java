@@ -7,15 +7,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The answer to a question for usage. The maps have only what was asked for: the report on a task
- * has no service, and that on a service no scope.
+ * The result of a query for resource usage. The maps contain only the levels that the query covers.
+ * A report on a task has no services, and a report on a service has no scopes. See {@code
+ * docs/usage.md} in the manual.
  *
- * @param at when the nodes were asked, by the leader's clock
- * @param total of all that was asked for
- * @param scopes by name, the default scope as {@code ""}; with their removed services
- * @param services those that exist, with all tasks that they ever had
- * @param tasks those that are stored, running or ended
- * @param missing the nodes that did not answer for tasks that may run
+ * @param at the time at which the nodes were queried, according to the leader's clock
+ * @param total the total usage of everything that the query covers
+ * @param scopes the usage of each scope by name, including its removed services. The default scope
+ *     has the empty name
+ * @param services the usage of each existing service, including all tasks that it has ever had
+ * @param tasks the usage of each stored task, whether it is running or finished
+ * @param missing the nodes that did not report on tasks that may be running
  */
 public record UsageReport(
     Instant at,
@@ -25,6 +27,16 @@ public record UsageReport(
     Map<TaskId, Usage> tasks,
     List<Missing> missing) {
 
+  /**
+   * Creates a report with immutable copies of the given collections.
+   *
+   * @param at the time at which the nodes were queried, according to the leader's clock
+   * @param total the total usage of everything that the query covers
+   * @param scopes the usage of each scope by name, including its removed services
+   * @param services the usage of each existing service, including all tasks that it has ever had
+   * @param tasks the usage of each stored task, whether it is running or finished
+   * @param missing the nodes that did not report on tasks that may be running
+   */
   public UsageReport {
     scopes = Collections.unmodifiableMap(new LinkedHashMap<>(scopes));
     services = Collections.unmodifiableMap(new LinkedHashMap<>(services));
@@ -32,18 +44,27 @@ public record UsageReport(
     missing = List.copyOf(missing);
   }
 
-  /** Whether every task that may run was measured. */
+  /** {@return whether every task that may be running was measured} */
   public boolean isComplete() {
     return missing.isEmpty();
   }
 
   /**
-   * Tasks that were not measured. They count with the cumulative figures of their last sample, and
-   * without memory and processes.
+   * A node whose tasks could not be measured. These tasks are counted with the cumulative values of
+   * their last sample, and with no memory or processes.
    *
-   * @param reason a sentence that names the node, such as {@code node w2 is down}
+   * @param node the id of the node
+   * @param reason a message that names the node, such as {@code node w2 is down}
+   * @param tasks the ids of the tasks that were not measured
    */
   public record Missing(NodeId node, String reason, List<TaskId> tasks) {
+    /**
+     * Creates an entry with an immutable copy of the task ids.
+     *
+     * @param node the id of the node
+     * @param reason a message that names the node, such as {@code node w2 is down}
+     * @param tasks the ids of the tasks that were not measured
+     */
     public Missing {
       tasks = List.copyOf(tasks);
     }

@@ -1,17 +1,17 @@
 package io.swarm4j.model;
 
-/** A secret or config as stored. */
+/** One stored version of a secret or config. */
 public sealed interface VersionedPayload permits Secret, Config {
 
-  /** Version and times of the record. */
+  /** {@return the store's version and timestamps for this object} */
   Meta meta();
 
-  /** Which version of what it is. */
+  /** {@return the name and version number of this secret or config} */
   PayloadVersion which();
 
-  /** The content. */
+  /** {@return the content of this secret or config} */
   Payload data();
 
-  /** Whether the content is a template that is filled in for each task. */
+  /** {@return whether the content is a {@link Template} that is expanded for each task} */
   boolean templated();
 }

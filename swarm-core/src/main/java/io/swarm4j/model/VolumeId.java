@@ -23,13 +23,24 @@ public record VolumeId(long hi, long lo) implements Id {
     return IdText.parse("VolumeId", text, VolumeId::new);
   }
 
-  /** The id of the volume of a name on a node. */
+  /**
+   * {@return the id of the volume with the given name and node in the default scope}
+   *
+   * @param name the name of the volume
+   * @param node the id of the node that has the volume's data
+   */
   public static VolumeId of(String name, NodeId node) {
     UUID hash = UUID.nameUUIDFromBytes((node + "/" + name).getBytes(StandardCharsets.UTF_8));
     return new VolumeId(hash.getMostSignificantBits(), hash.getLeastSignificantBits());
   }
 
-  /** The id of a scope's volume of a name on a node. */
+  /**
+   * {@return the id of the volume with the given scope, name and node}
+   *
+   * @param scope the name of the scope, or an empty string for the default scope
+   * @param name the name of the volume
+   * @param node the id of the node that has the volume's data
+   */
   public static VolumeId of(String scope, String name, NodeId node) {
     return of(scope.isEmpty() ? name : scope + "\0" + name, node);
   }

@@ -6,33 +6,48 @@ import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskStatus;
 
 /**
- * The label of services that were read with the meaning that Docker Compose gives a file, for what
- * a spec has no field for: such a task is not ended for being unhealthy, need not open all its
- * ports, and shares volumes and names as the containers of one machine do.
+ * Defines the label that marks a service whose compose file was read with Docker Compose semantics
+ * instead of swarm semantics. The label enables behavior for which a spec has no field.
+ *
+ * <p>A task of such a service is not stopped for being unhealthy, and does not have to open all its
+ * ports. It shares volumes and names in the way that containers on one machine do.
  */
 public final class ComposeProject {
-  /** Has one of the values below. */
+  /**
+   * The service label that enables Docker Compose semantics. Its value is one of the {@code
+   * RESTART_} constants.
+   */
   public static final String LABEL = "io.swarm4j.compose";
 
-  /** The file says when the service restarts. */
+  /** The label value for a service whose compose file specifies a restart policy. */
   public static final String RESTART_GIVEN = "restart-given";
 
-  /** The file does not say so, hence it does not restart. */
+  /**
+   * The label value for a service whose compose file specifies no restart policy, so that its tasks
+   * are not restarted.
+   */
   public static final String RESTART_UNSET = "restart-unset";
 
-  /** The same in a test, where a task that a fault kills is replaced. */
+  /**
+   * The label value for a service in a test whose compose file specifies no restart policy. Its
+   * tasks are replaced only if they are killed, as an injected fault does.
+   */
   public static final String RESTART_KILLED = "restart-killed";
 
   private static final int KILLED = 137;
 
   private ComposeProject() {}
 
-  /** Whether a service has Compose's meaning. */
+  /** Returns whether the service runs with Docker Compose semantics. */
   public static boolean includes(ServiceSpec service) {
     return service.labels().containsKey(LABEL);
   }
 
-  /** Whether a task that has ended is replaced although its policy says otherwise. */
+  /**
+   * Returns whether a finished task must be replaced although its restart policy says otherwise.
+   * This applies to a task of a {@link #RESTART_KILLED} service that was killed for a reason other
+   * than a failed health check.
+   */
   public static boolean replaces(ServiceSpec service, Task ended) {
     TaskStatus.ContainerStatus container = ended.status().container();
     return RESTART_KILLED.equals(service.labels().get(LABEL))

@@ -11,20 +11,29 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Decides which values may be shown in the history, errors, warnings, explanations, logs and on the
- * monitor port. All its lists are allow-lists: text that is not listed here is hidden.
+ * Decides which values may appear in the history, errors, warnings, explanations and logs, and on
+ * the monitor port.
  *
- * <p>Numbers, durations, constants, addresses, ids and the keys of maps are always shown.
+ * <p>All lists in this class are allow-lists, so text that is not listed is hidden. A new field is
+ * therefore safe by default, at the cost of less informative messages until it is listed. Numbers,
+ * durations, enum constants, addresses, ids and map keys are always shown. The class is stateless
+ * and can be used from any thread.
  */
 public final class Disclosure {
 
-  /** What stands in place of a value. */
+  /** The text that replaces a hidden value. */
   public static final String HIDDEN = "(hidden)";
 
-  /** The label of a service in a test, whose errors and explanations hide only secrets. */
+  /**
+   * The label that marks a service as part of a test. The errors and explanations of such a service
+   * hide only secrets.
+   */
   public static final String TEST_LABEL = "io.swarm4j.test";
 
-  /** Fields whose text is shown everywhere; a type alone stands for all its fields. */
+  /**
+   * The record components whose text may be shown everywhere. A type name without a component
+   * covers all components of that type.
+   */
   private static final Set<String> SHOWN =
       Set.of(
           "ServiceSpec.name",
@@ -52,7 +61,7 @@ public final class Disclosure {
           "JobSchedule.zone",
           "JobPolicy.required",
           "JobRun.message",
-          // Explanations of placement consist of these.
+          // Explanations of scheduling decisions are built from these types.
           "Constraint",
           "SpreadPreference",
           "Platform",
@@ -62,7 +71,7 @@ public final class Disclosure {
           "Named",
           "NodeSpec.name",
           "NodeSpec.labels",
-          // Names of other things.
+          // These fields are names of other objects.
           "SecretSpec.name",
           "ConfigSpec.name",
           "NetworkSpec.name",
@@ -73,7 +82,7 @@ public final class Disclosure {
           "Volume.name",
           "Volume.hostname",
           "Quota",
-          // What the swarm itself says in events.
+          // These fields hold the swarm's own texts in events.
           "TaskStatus.message",
           "UpdateStatus.message",
           "NodeDescription.hostname",
@@ -85,8 +94,9 @@ public final class Disclosure {
           "ExecStarted.taskName");
 
   /**
-   * Fields that the error of a task may also quote. That error goes to clients that get the task's
-   * spec in the same answer, and is of little use without the path that a runtime did not find.
+   * The additional record components that a task's error message may quote. Clients receive that
+   * error together with the task's spec, and the error is of little use without, for example, the
+   * path that the runtime did not find.
    */
   private static final Set<String> QUOTED_IN_TASK_ERRORS =
       Set.of(
@@ -99,7 +109,10 @@ public final class Disclosure {
           "Privileges.devices",
           "Callback.name");
 
-  /** Keys of a compose file whose values are shown, with all keys below them. */
+  /**
+   * Matches the keys of a compose file whose values may be shown, including all keys nested below
+   * them.
+   */
   private static final Pattern SHOWN_KEYS =
       Pattern.compile(
           "version|services\\.[^.]+\\.(image|ports|expose|depends_on|restart|stop_signal"
@@ -107,7 +120,10 @@ public final class Disclosure {
               + "|start_interval)|deploy\\.(mode|replicas|endpoint_mode|placement|resources"
               + "|restart_policy|update_config|rollback_config))([.\\[].*)?");
 
-  /** What runtimes say of failures in words that do not depend on the task. */
+  /**
+   * Matches well-known phrases in the error messages of runtimes. These phrases contain nothing
+   * specific to a task, so they are safe to show.
+   */
   private static final Pattern KNOWN_CAUSES =
       Pattern.compile(
           String.join(
@@ -150,7 +166,7 @@ public final class Disclosure {
 
   private static final int MAX_CAUSES = 4;
 
-  /** Join tokens, unlock and backup keys, and private keys, also where they are cut short. */
+  /** Matches join tokens, unlock keys, backup keys and private keys, even if they are truncated. */
   private static final Pattern CREDENTIALS =
       Pattern.compile(
           "(SWMTKN|SWMKEY)-[0-9]+-[0-9A-Za-z+/][0-9A-Za-z+/=_-]*"
@@ -160,12 +176,12 @@ public final class Disclosure {
 
   private Disclosure() {}
 
-  /** Whether the text in a field is shown. */
+  /** Returns whether the text of a record component may be shown everywhere. */
   static boolean shows(RecordComponent field) {
     return isIn(SHOWN, field);
   }
 
-  /** Whether the error of a task may quote the text in a field. */
+  /** Returns whether a task's error message may quote the text of a record component. */
   static boolean quotes(RecordComponent field) {
     return shows(field) || isIn(QUOTED_IN_TASK_ERRORS, field);
   }
@@ -175,14 +191,21 @@ public final class Disclosure {
     return list.contains(type) || list.contains(type + "." + field.getName());
   }
 
-  /** Whether the value at a key of a compose file, such as {@code services.web.image}, is shown. */
+  /**
+   * Returns whether the value of a compose file key, such as {@code services.web.image}, may be
+   * shown.
+   */
   public static boolean showsComposeKey(String path) {
     return SHOWN_KEYS.matcher(path).matches();
   }
 
   /**
-   * The warning about a key of a compose file, for others than the one who deploys it. Even the
-   * name of a variable that is not set may be a part of a password with a dollar sign.
+   * Returns the form of a compose file warning that may be shown to users other than the one who
+   * deploys the file.
+   *
+   * <p>Unless the key's value may be shown, the message is reduced to its category. Even the name
+   * of an unset variable is hidden, because it may be part of a password that contains a dollar
+   * sign.
    */
   public static String warningAt(String path, String message) {
     if (showsComposeKey(path)) {
@@ -195,12 +218,18 @@ public final class Disclosure {
     return kind + "; details are shown only to the client that deploys";
   }
 
-  /** The parts of a text that are harmless whatever surrounds them. */
+  /**
+   * Returns the well-known failure phrases in an error message, which are safe to show in any
+   * context.
+   */
   static List<MatchResult> knownCauses(String text) {
     return KNOWN_CAUSES.matcher(text).results().toList();
   }
 
-  /** Whether a status has text from a runtime, a task or a check, and not only from managers. */
+  /**
+   * Returns whether a status may contain text from a runtime, a task or a health check, as opposed
+   * to only text that the managers wrote.
+   */
   public static boolean hasRuntimeText(TaskStatus status) {
     Reason reason = status.reason();
     if (reason instanceof Reason.NodeLost
@@ -216,8 +245,11 @@ public final class Disclosure {
   }
 
   /**
-   * A status for those who may not read specs or output: of a runtime's text only the known causes
-   * remain. It needs neither the spec nor the secrets, so it is also safe for tasks of the past.
+   * Returns a status for users who may not read specs or task output. Any text from a runtime is
+   * reduced to its well-known failure phrases.
+   *
+   * <p>This needs neither the task's spec nor its secrets, so it is also safe for tasks whose spec
+   * or secrets no longer exist.
    */
   public static TaskStatus summary(TaskStatus status) {
     if (!hasRuntimeText(status)) {
@@ -244,14 +276,14 @@ public final class Disclosure {
     return withoutCheckOutput(Redactor.withTexts(status, any -> text));
   }
 
-  /** The same status without what a health check wrote. */
+  /** Returns a copy of the status whose reason does not contain the output of a health check. */
   public static TaskStatus withoutCheckOutput(TaskStatus status) {
     return status.reason() instanceof Reason.Unhealthy unhealthy
         ? status.because(new Reason.Unhealthy(unhealthy.failures(), ""), status.err())
         : status;
   }
 
-  /** A text without the join tokens and keys in it. */
+  /** Returns the text with all join tokens and keys replaced by {@link #HIDDEN}. */
   public static String withoutCredentials(String text) {
     return CREDENTIALS
         .matcher(text)

@@ -5,15 +5,19 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The timeouts of a swarm without a failover time, which are Docker's.
+ * The node timeouts of a swarm that has no failover time, which follow those of Docker.
  *
- * @param heartbeat the period, which varies by a tenth between two heartbeats
+ * @param heartbeat the heartbeat period. The actual interval between two heartbeats varies by a
+ *     tenth
  */
 public record DockerTiming(Duration heartbeat) implements NodeTiming {
-  /** Heartbeat periods without a sign of life after which a node is down. */
+  /** The number of heartbeat periods without contact after which a node is marked as down. */
   public static final int GRACE_BEATS = 3;
 
-  /** The longest wait for an answer to a registration, and between two attempts. */
+  /**
+   * The maximum time that a node waits for the response to a registration, and also the maximum
+   * delay between two attempts.
+   */
   static final Duration MAX_WAIT = Duration.ofSeconds(8);
 
   @Override
@@ -51,13 +55,19 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
     return heartbeat.multipliedBy(GRACE_BEATS);
   }
 
-  /** Longer than an agent backs off from a busy leader, whatever the heartbeat period. */
+  /**
+   * Returns 30 seconds, which is longer than an agent backs off from a busy leader, regardless of
+   * the heartbeat period.
+   */
   @Override
   public Duration minReconnectGrace() {
     return Duration.ofSeconds(30);
   }
 
-  /** At least two heartbeats, because a node in contact is silent for one. */
+  /**
+   * Returns the given time, but at least two heartbeat periods, because even a connected node has
+   * no contact for one period.
+   */
   @Override
   public Duration isolationLimit(Duration after) {
     return Collections.max(List.of(after, heartbeat.multipliedBy(2)));
@@ -73,7 +83,10 @@ public record DockerTiming(Duration heartbeat) implements NodeTiming {
     return own;
   }
 
-  /** Counted from when the node is down, with one heartbeat for the forced end. */
+  /**
+   * Returns the time until a silent node is marked as down, plus the fence's duration, the stop
+   * grace period, and one heartbeat period for the forced kill.
+   */
   @Override
   public Duration fence(Duration after, Duration ownGrace) {
     return reconnect().plus(after).plus(ownGrace).plus(heartbeat);

@@ -10,37 +10,44 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeouts that follow from {@link ClusterSpec#failover}.
+ * The timeouts that are derived from {@link ClusterSpec#failover}.
  *
- * <p>The worst case is a leader that dies silently while it runs a fenced task. Its successor is
- * elected within four {@linkplain #electionTimeout election timeouts}, a third of the time. It
- * cannot know when the last lease was granted, so it waits a whole {@link #fence}, 55 %. More than
- * a tenth remains to commit and start the replacement.
+ * <p>The worst case is a leader that dies silently while it runs a fenced task. A new leader is
+ * elected within four {@linkplain #electionTimeout election timeouts}, which is a third of the
+ * failover time. The new leader cannot know when the last lease was granted, so it waits for a full
+ * {@link #fence}, which is 55% of the failover time. That leaves more than 10% to commit and start
+ * the replacement task.
  *
- * <p>A {@link #lease} outlasts a heartbeat period and a usual election, so that the tasks of the
- * surviving nodes keep running.
+ * <p>A {@link #lease} is longer than a heartbeat period plus a typical election, so the tasks of
+ * the surviving nodes keep running.
  *
- * @param failover the time within which the tasks of a dead node run elsewhere
+ * @param failover the time within which the tasks of a dead node must run on another node
  */
 public record FailoverTiming(Duration failover) implements NodeTiming {
-  /** Below this, an ordinary pause of a JVM would cost a lease. */
+  /**
+   * The shortest failover time. With a shorter time, an ordinary JVM pause would make a lease
+   * expire.
+   */
   private static final Duration MIN_DURATION = Duration.ofSeconds(2);
 
   private static final Duration MAX_DURATION = Duration.ofMinutes(10);
   private static final Duration MAX_RECONNECT = Duration.ofSeconds(1);
   private static final Pattern TEXT = Pattern.compile("([0-9]{1,9})(ms|s|m)");
 
-  /** The timing of a swarm; null if it has Docker's. */
+  /**
+   * Returns the timeouts for the swarm's failover time, or null if the swarm has none and uses
+   * Docker's timing.
+   */
   public static @Nullable FailoverTiming of(ClusterSpec spec) {
     return ofNullable(spec.failover());
   }
 
-  /** The timing for a setting; null for none. */
+  /** Returns the timeouts for the given failover time, or null if that time is null. */
   public static @Nullable FailoverTiming ofNullable(@Nullable Duration failover) {
     return failover == null ? null : new FailoverTiming(failover);
   }
 
-  /** Records a fault unless the setting can be kept. */
+  /** Records a fault if a failover time is set and is outside the supported range. */
   public static Check check(Check check, @Nullable Duration failover) {
     return check.that(
         failover == null || isPossible(failover),
@@ -53,12 +60,15 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
             + "m");
   }
 
-  /** Whether a setting is within the limits. */
+  /** Returns whether a failover time is within the supported range of 2 seconds to 10 minutes. */
   public static boolean isPossible(Duration failover) {
     return failover.compareTo(MIN_DURATION) >= 0 && failover.compareTo(MAX_DURATION) <= 0;
   }
 
-  /** Reads a whole number with the unit {@code ms}, {@code s} or {@code m}; null for other text. */
+  /**
+   * Parses a duration that consists of a whole number and the unit {@code ms}, {@code s} or {@code
+   * m}. Returns null if the text has any other form.
+   */
   public static @Nullable Duration parse(String text) {
     Matcher parts = TEXT.matcher(text);
     if (!parts.matches()) {
@@ -72,7 +82,7 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
     };
   }
 
-  /** A duration as a user writes it: {@code 5s}, {@code 2500ms}. */
+  /** Formats a duration as a user would write it, such as {@code 5s} or {@code 2500ms}. */
   public static String text(Duration time) {
     return time.toMillisPart() == 0 ? time.toSeconds() + "s" : time.toMillis() + "ms";
   }
@@ -82,12 +92,18 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
     return failover.dividedBy(10);
   }
 
-  /** How long a manager hears nothing of the leader before it stands for election, at least. */
+  /**
+   * Returns the minimum time without contact with the leader after which a manager starts an
+   * election.
+   */
   public Duration electionTimeout() {
     return failover.dividedBy(12);
   }
 
-  /** How long a node may run fenced tasks after it has sent a heartbeat that was answered. */
+  /**
+   * Returns how long a node may keep running fenced tasks, measured from the moment when it sent
+   * its last acknowledged heartbeat.
+   */
   public Duration lease() {
     return failover.multipliedBy(9).dividedBy(20);
   }
@@ -97,7 +113,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
     return lease();
   }
 
-  /** The time between the stop signal and the forced end of a task whose lease has expired. */
+  /**
+   * Returns the time between the stop signal and the forced kill of a task whose lease has expired.
+   */
   public Duration stopGrace() {
     return failover.dividedBy(20);
   }
@@ -108,8 +126,8 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * How long after its last heartbeat a node runs no fenced task any more: the lease, the stop
-   * grace, and as much again for the forced end.
+   * Returns the time after a node's last heartbeat by which all its fenced tasks have stopped. It
+   * is the lease plus two stop grace periods, the second of which allows for the forced kill.
    */
   public Duration fence() {
     return lease().plus(stopGrace().multipliedBy(2));
@@ -137,9 +155,9 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
   }
 
   /**
-   * A node has to find the next leader before its lease expires. One that is told of elections
-   * knows that a leader who stays in office is merely slow, and that a new connection would not
-   * help.
+   * Returns a low limit, because a node must find the next leader before its lease expires. A node
+   * that is notified of elections tolerates more unanswered heartbeats. Without such a
+   * notification, it knows that the leader is only slow and that reconnecting would not help.
    */
   @Override
   public int maxUnansweredHeartbeats(boolean toldOfElections) {
@@ -151,7 +169,10 @@ public record FailoverTiming(Duration failover) implements NodeTiming {
     return reconnect().dividedBy(2);
   }
 
-  /** Grows with each attempt that is not answered, for a machine that is merely slow. */
+  /**
+   * Returns a timeout that grows with each unanswered attempt, so that a machine that is only slow
+   * can still register.
+   */
   @Override
   public Duration registrationTimeout(int unanswered) {
     return Collections.min(List.of(lease().multipliedBy(1L + unanswered), DockerTiming.MAX_WAIT));

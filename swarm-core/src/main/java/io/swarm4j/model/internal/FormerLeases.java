@@ -5,16 +5,19 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * What a leader has to know of leases that the current state does not account for. It is stored in
- * {@link Cluster#longerBeatsUntil}, in a way that every version can read.
+ * Describes leases that nodes may still hold although the current state does not account for them.
+ * The leader must let these leases expire before it starts fenced tasks.
  *
- * <p>The remaining time is the distance from the cluster's last update to that instant; one clock
- * has stamped both, at one moment. An instant before 1970 marks a recovered state, and the
- * remaining time is its distance from 1970.
+ * <p>The value is encoded in {@link Cluster#longerBeatsUntil}, so that every version can read it.
+ * The remaining time is the difference between that instant and the cluster's last update. This
+ * difference is reliable because one clock produced both timestamps at the same moment. An instant
+ * before 1970 marks a recovered state, and the remaining time is then its distance from the last
+ * second of 1969.
  *
- * @param remaining how long a node may still go by a longer heartbeat period or failover time
- * @param recovered whether changes were lost in a restore or recovery, so that a node may hold a
- *     task that the state does not have
+ * @param remaining how long a node may still use an earlier, longer heartbeat period or failover
+ *     time
+ * @param recovered whether changes were lost in a restore or recovery, so that a node may run a
+ *     task that is missing from the state
  */
 public record FormerLeases(Duration remaining, boolean recovered) {
   public static final FormerLeases NONE = new FormerLeases(Duration.ZERO, false);
@@ -32,7 +35,11 @@ public record FormerLeases(Duration remaining, boolean recovered) {
     return left.isNegative() ? NONE : new FormerLeases(left, false);
   }
 
-  /** The cluster with this in it, for a write at {@code now}. */
+  /**
+   * Returns a copy of the cluster in which this value is encoded.
+   *
+   * @param now the time at which the returned cluster is written to the store
+   */
   public Cluster storeIn(Cluster cluster, Instant now) {
     return cluster.withLongerBeatsUntil(
         recovered

@@ -5,14 +5,20 @@ import io.swarm4j.model.TaskSpec;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that get new tasks of a spec as far as its image goes; see {@link ImageSupport}. */
+/**
+ * Tests whether a node is eligible for new tasks of a spec, considering only whether it can obtain
+ * the image. See {@link ImageSupport} for the rule.
+ */
 public final class ImageNodes implements Predicate<Node> {
   private final Iterable<Node> nodes;
   private final TaskSpec spec;
   private final String image;
   private @Nullable ImageSupport best;
 
-  /** Looks at the other nodes once, and only when a node has not registered the image itself. */
+  /**
+   * Creates a predicate for the image of the given spec. The nodes are scanned at most once, and
+   * only if a tested node has not registered the image.
+   */
   public ImageNodes(Iterable<Node> nodes, TaskSpec spec) {
     this.nodes = nodes;
     this.spec = spec;

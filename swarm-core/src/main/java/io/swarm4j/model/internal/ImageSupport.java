@@ -6,18 +6,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node can get an image, from worst to best.
+ * Ranks how a node can obtain an image, from worst to best.
  *
- * <p>Of the nodes that a service allows, those with the best support get its new tasks. So a name
- * that is registered as Java code is never asked of a registry. If no node has the image, all are
- * equal: the task is placed, and its node rejects it with the reason, which also fails an update.
+ * <p>Among the nodes that a service allows, only those with the best rank receive its new tasks. An
+ * image name that is registered as Java code is therefore never pulled from a registry. If no node
+ * can obtain the image, all nodes rank equally. The task is then scheduled anyway and its node
+ * rejects it with an explanation, which also fails a rolling update.
  */
 public enum ImageSupport {
   LACKS,
   PULLS,
   REGISTERED;
 
-  /** {@code name:tag} without a digest and the prefixes of the default registry. */
+  /**
+   * Normalizes an image reference to {@code name:tag}. This removes any digest and the default
+   * registry's prefixes, and adds the tag {@code latest} if there is none.
+   */
   public static String normalized(String reference) {
     int digest = reference.indexOf('@');
     String text = digest < 0 ? reference : reference.substring(0, digest);
@@ -30,9 +34,11 @@ public enum ImageSupport {
   }
 
   /**
-   * The support of one node; one that did not say is taken to pull.
+   * Returns how a node can obtain an image.
    *
-   * @param image a normalized reference
+   * @param offered the images that the node has reported, or null if it has reported none, in which
+   *     case it is assumed to pull images
+   * @param image a normalized image reference
    */
   public static ImageSupport of(@Nullable Images offered, String image) {
     if (offered == null) {
@@ -43,7 +49,10 @@ public enum ImageSupport {
     return offered.pulls() ? PULLS : LACKS;
   }
 
-  /** The best support among the allowed nodes, also those that are down or drained for now. */
+  /**
+   * Returns the best rank for the image among the allowed nodes, including nodes that are currently
+   * down or drained.
+   */
   public static ImageSupport best(Iterable<Node> nodes, Predicate<Node> allowed, String image) {
     ImageSupport best = LACKS;
     for (Node node : nodes) {
@@ -58,7 +67,10 @@ public enum ImageSupport {
     return best;
   }
 
-  /** Whether a node is as good as this. One that did not say is: it is of an earlier version. */
+  /**
+   * Returns whether the node has at least this rank for the image. A node that does not report its
+   * images always qualifies, because it runs an earlier version.
+   */
   public boolean isMetBy(Node node, String image) {
     Images offered = node.description().images();
     return offered == null || of(offered, image).compareTo(this) >= 0;

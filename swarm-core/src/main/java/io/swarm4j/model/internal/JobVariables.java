@@ -6,20 +6,37 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The variables that tell a task of a job about its run. */
+/**
+ * Defines the environment variables through which the task of a job receives information about its
+ * run.
+ */
 public final class JobVariables {
-  /** The number of a worker's run. */
+  /**
+   * The environment variable that holds the number of the run. It is set only for jobs that are
+   * declared as workers.
+   */
   public static final String RUN = "SWARM_JOB_RUN";
 
-  /** When the schedule wanted a worker's run, in ISO 8601. */
+  /**
+   * The environment variable that holds the scheduled time of the run, in ISO 8601 format. It is
+   * set only for jobs that are declared as workers.
+   */
   public static final String DUE = "SWARM_JOB_DUE";
 
-  /** The parameter by which a caller finds its run again, and so never starts it twice. */
+  /**
+   * The run parameter that identifies a call to a job. The caller uses it to find its run again
+   * after a retry, so that the run is never started twice.
+   */
   public static final String CALL = "SWARM_JOB_CALL";
 
   private JobVariables() {}
 
-  /** The variables that a run adds to its tasks, as templates; without a run, the defaults. */
+  /**
+   * Returns the environment variables that a job run adds to its tasks. The values are templates
+   * that have yet to be expanded.
+   *
+   * @param run the run, or null to return only the default values of the job's parameters
+   */
   public static Map<String, String> of(ServiceSpec spec, @Nullable JobRun run) {
     Map<String, String> parameters = new TreeMap<>(spec.effectiveJob().parameters());
     if (run != null) {
@@ -36,7 +53,10 @@ public final class JobVariables {
     return parameters;
   }
 
-  /** The arguments of a call are data: they must not read the job's secrets. */
+  /**
+   * Escapes the template syntax in a value. The arguments of a call are data, and must not be able
+   * to read the job's secrets through a placeholder.
+   */
   private static String noTemplate(String value) {
     return value.contains("{{") ? value.replace("{", "{{\"{\"}}") : value;
   }

@@ -8,30 +8,40 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Tells the parts of a value that may be a password from its ordinary words. */
+/**
+ * Uses heuristics to find the parts of a value that may be passwords or tokens, as opposed to
+ * ordinary words.
+ */
 final class LikelySecrets {
   private static final String NAME = "(?:pass|pw|secret|token|key|credential|auth|salt)";
   private static final Pattern SECRET_NAME = Pattern.compile(NAME, Pattern.CASE_INSENSITIVE);
 
-  /** A word of a command line or a setting, or several in quotes. */
+  /**
+   * Matches one value in a command line or setting, which is either a single word or a quoted
+   * string.
+   */
   private static final String VALUE =
       "(?:'([^'\\n]{3,256}+)'|\"([^\"\\n]{3,256}+)\"|[\"']?([^\\s\"'&;,]{3,}+))";
 
-  /** Where passwords stand; the one group that has matched is the password. */
+  /**
+   * Patterns for the positions in which passwords typically appear. In each match, the one
+   * capturing group that matched holds the password.
+   */
   private static final List<Pattern> CREDENTIALS =
       Stream.of(
-              // user:password@host, also without a user, and Oracle's user/password@host
+              // Matches user:password@host with an optional user, and Oracle's user/password@host.
               "(?<=[\\w/]):(?!//)(?![\\w:+.-]{0,64}://)([^\\s@]{3,256}+)@",
               "(?<![\\w./-])\\w{1,64}+/([^\\s/:]{3,256})@(?!sha256:)",
-              // password=value
+              // Matches password=value.
               NAME + "\\w{0,20}+[\"']?\\s{0,8}[=:]\\s{0,8}" + VALUE,
-              // --password value, and the same as a line of a file
+              // Matches "--password value", and "password value" at the start of a line.
               "(?:^|(?<!\\w)-)[\\w-]{0,20}" + NAME + "[\\w-]{0,20}+ {1,8}" + VALUE,
-              // SQL
+              // Matches the SQL clauses PASSWORD 'value' and IDENTIFIED BY 'value'.
               "(?:password|identified by) {1,8}(?=[\"'])" + VALUE,
-              // the short options of mysql, redis-cli and others, unless a path or number follows
+              // Matches the short password options of mysql, redis-cli and similar tools, unless a
+              // path or number follows.
               "(?<!\\S)(?:-p|-[apw] {1,8}(?![-/.$]|\\d{1,5}(?!\\w)))" + VALUE,
-              // curl
+              // Matches curl's -u user:password.
               "(?<!\\S)(?:-u|--user)[ =][\"']?[^\\s:]{0,64}+:" + VALUE)
           .map(place -> Pattern.compile(place, Pattern.CASE_INSENSITIVE | Pattern.MULTILINE))
           .toList();
@@ -44,12 +54,17 @@ final class LikelySecrets {
 
   private LikelySecrets() {}
 
-  /** Whether the name of a variable, label or option suggests a secret. */
+  /**
+   * Returns whether the name of a variable, label or option suggests that its value is a secret.
+   */
   static boolean isName(String name) {
     return SECRET_NAME.matcher(name).find();
   }
 
-  /** The parts that stand where passwords do. */
+  /**
+   * Returns the parts of a value that are in typical password positions, such as after {@code
+   * password=} or in a URL.
+   */
   static List<String> credentials(String value) {
     return CREDENTIALS.stream()
         .flatMap(place -> place.matcher(value).results())
@@ -58,7 +73,10 @@ final class LikelySecrets {
         .toList();
   }
 
-  /** The parts that are no words of a language. */
+  /**
+   * Returns the alphanumeric tokens of a value that look random, rather than like natural-language
+   * words.
+   */
   static List<String> randomParts(String value) {
     List<String> parts =
         new ArrayList<>(TOKEN.matcher(value).results().map(MatchResult::group).toList());

@@ -6,14 +6,17 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the name that the user probably meant. */
+/** Finds the known name that is closest to a misspelled one, for "did you mean" suggestions. */
 public final class Nearest {
-  private static final int MIN_LENGTH = 3; // shorter words are close to everything
+  private static final int MIN_LENGTH = 3; // Shorter words are similar to almost every candidate.
   private static final int MAX_LENGTH = 40;
 
   private Nearest() {}
 
-  /** The closest candidate within a third of the word's length; the first of equals. */
+  /**
+   * Returns the candidate with the smallest edit distance from the word, if that distance is at
+   * most a third of the word's length. The first candidate wins a tie.
+   */
   public static Optional<String> of(String word, Collection<String> candidates) {
     String best = null;
     int bestDistance = Math.max(1, word.length() / 3) + 1;
@@ -30,8 +33,9 @@ public final class Nearest {
   }
 
   /**
-   * The setting that a key probably means. Case and separators do not count, and a key may lack the
-   * front of a name, as {@code members} does of {@code cluster.members}.
+   * Returns the name of the setting that a mistyped key most likely refers to. Case and separators
+   * are ignored, and the key may omit the start of a name, as in {@code members} for {@code
+   * cluster.members}.
    */
   public static Optional<String> setting(String key, Collection<String> names) {
     Map<String, String> bySpelling = new LinkedHashMap<>();
@@ -48,12 +52,15 @@ public final class Nearest {
         .or(() -> of(word, bySpelling.keySet()).map(bySpelling::get));
   }
 
-  /** A key in lower case, without its separators. */
+  /** Returns the key in lower case, without dots, underscores and hyphens. */
   public static String letters(String key) {
     return key.toLowerCase(Locale.ROOT).replaceAll("[._-]", "");
   }
 
-  /** How many edits, or swaps of neighbours, lead from one word to the other. */
+  /**
+   * Returns the edit distance between two words, counting a swap of adjacent characters as one
+   * edit. Returns {@code enough} immediately if the lengths differ by at least that much.
+   */
   private static int distance(String a, String b, int enough) {
     if (Math.abs(a.length() - b.length()) >= enough) {
       return enough;
