@@ -6,21 +6,24 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Signs the certificates of nodes: the swarm's own authority, or an external one that keeps the
- * root's key to itself. Thread-safe; does not block.
+ * Signs the certificates of nodes. An implementation is either the swarm's own certificate
+ * authority, or an external authority that does not share its root key. Implementations must be
+ * thread-safe and must not block.
  */
 @FunctionalInterface
 public interface CertificateIssuer {
 
   /**
-   * Certifies a node's key.
+   * Issues a certificate for a node's public key.
    *
-   * @param request a PKCS#10 request in DER form. Only its key may be trusted, which it proves to
-   *     own; who the node is says {@code identity}
-   * @param identity who the node is, established by the manager that asks
-   * @param life how long the certificate shall be valid
-   * @return the node's certificate, then those that lead to the swarm's root; fails with a {@link
-   *     io.swarm4j.model.SwarmException} if the request is refused or the authority out of reach
+   * @param request a PKCS #10 certificate request in DER format. Only its public key may be
+   *     trusted, because the request proves possession of that key. The subject must be taken from
+   *     {@code identity}
+   * @param identity the identity of the node, which the requesting manager has established
+   * @param life the requested lifetime of the certificate
+   * @return a stage that completes with the node's certificate, followed by the chain to the
+   *     swarm's root. It fails with a {@link io.swarm4j.model.SwarmException} if the request is
+   *     rejected or the authority is unreachable
    */
   CompletionStage<List<X509Certificate>> issue(
       byte[] request, NodeIdentity identity, Duration life);

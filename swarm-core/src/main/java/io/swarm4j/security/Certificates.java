@@ -18,7 +18,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Text and byte forms of certificates and keys. */
+/** Parses, encodes and fingerprints X.509 certificates and keys. */
 public final class Certificates {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----");
@@ -27,13 +27,14 @@ public final class Certificates {
   private Certificates() {}
 
   /**
-   * Reads certificates.
+   * Parses all certificates in a PEM text.
    *
-   * @param pem one or several, in PEM
-   * @throws SwarmException if there is none, or one is damaged
+   * @param pem one or more certificates in PEM format
+   * @throws SwarmException if the text contains no certificate, or a certificate is malformed
    */
   public static List<X509Certificate> parse(String pem) {
-    StringBuilder blocks = new StringBuilder(); // without keys that may stand between them
+    // Collect only the certificate blocks, because the text may also contain keys.
+    StringBuilder blocks = new StringBuilder();
     CERTIFICATE.matcher(pem).results().forEach(block -> blocks.append(block.group()).append('\n'));
     byte[] encoded = blocks.toString().getBytes(StandardCharsets.US_ASCII);
     try {
@@ -52,14 +53,14 @@ public final class Certificates {
     }
   }
 
-  /** Writes certificates as PEM, one after the other. */
+  /** Encodes the certificates as consecutive PEM blocks. */
   public static String pem(List<X509Certificate> certificates) {
     StringBuilder text = new StringBuilder();
     certificates.forEach(each -> text.append(block("CERTIFICATE", der(each))));
     return text.toString();
   }
 
-  /** Writes a private key as PEM. The text is a secret. */
+  /** Encodes a private key as an unencrypted PEM block. The result must be kept secret. */
   public static String pem(PrivateKey key) {
     return block("PRIVATE KEY", key.getEncoded());
   }
@@ -75,30 +76,42 @@ public final class Certificates {
   }
 
   /**
-   * Reads the private key in a PEM text: PKCS #8, PKCS #1 or SEC 1, without a passphrase.
+   * Parses the first private key in a PEM text. The key must be unencrypted, and in PKCS #8, PKCS
+   * #1 or SEC 1 format.
    *
-   * @throws SwarmException if there is none, or it is damaged; the message does not show it
+   * @throws SwarmException if the text contains no key, or the key is encrypted or malformed. The
+   *     message does not quote the key
    */
   public static PrivateKey parseKey(String pem) {
     return PrivateKeys.parse(pem);
   }
 
-  /** Reads a key from its PKCS #8 form. */
+  /**
+   * Decodes a private key from its PKCS #8 encoding.
+   *
+   * @throws SwarmException if the key is malformed, or its algorithm is not supported
+   */
   public static PrivateKey readKey(byte[] pkcs8) {
     return PrivateKeys.read(pkcs8);
   }
 
-  /** SHA-256 of a certificate's DER form. */
+  /** Returns the SHA-256 hash of the certificate's DER encoding. */
   public static byte[] sha256(X509Certificate certificate) {
     return sha256(der(certificate));
   }
 
-  /** What messages call a certificate: its SHA-256 in hexadecimal digits. */
+  /**
+   * Returns the fingerprint that identifies a certificate in messages, which is its SHA-256 hash in
+   * hexadecimal.
+   */
   public static String fingerprint(X509Certificate certificate) {
     return HexFormat.of().formatHex(sha256(certificate));
   }
 
-  /** What messages call a key: the SHA-256 of its public half in hexadecimal digits. */
+  /**
+   * Returns the fingerprint that identifies a public key in messages, which is its SHA-256 hash in
+   * hexadecimal.
+   */
   public static String fingerprint(PublicKey key) {
     return HexFormat.of().formatHex(sha256(key.getEncoded()));
   }

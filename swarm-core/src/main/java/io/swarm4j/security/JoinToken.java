@@ -11,14 +11,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a node needs to join: {@code SWMTKN-1-<digest of the root certificate>-<secret>}, the form
- * of Docker.
+ * The token that a node needs to join a swarm. It has Docker's format, {@code
+ * SWMTKN-1-<digest>-<secret>}.
  *
- * <p>The digest lets the node recognise the swarm, the secret lets the swarm admit the node. The
- * text form of the object does not show the secret.
+ * <p>The joining node uses the digest to authenticate the swarm, and the swarm uses the secret to
+ * admit the node. {@link #toString} does not reveal the secret.
  *
- * @param digest SHA-256 of the root certificate, 32 bytes
- * @param secret 16 bytes
+ * @param digest the 32-byte SHA-256 hash of the swarm's root certificate
+ * @param secret the 16-byte join secret
  */
 public record JoinToken(Payload digest, Payload secret) {
   private static final Pattern FORM = Pattern.compile("SWMTKN-1-([0-9a-z]{50})-([0-9a-z]{25})");
@@ -27,10 +27,10 @@ public record JoinToken(Payload digest, Payload secret) {
   private static final int SECRET_BYTES = 16;
 
   /**
-   * Reads a token.
+   * Parses a join token, ignoring surrounding white space.
    *
-   * @throws io.swarm4j.model.InvalidSpecException if the text is none; the message does not repeat
-   *     it
+   * @throws io.swarm4j.model.InvalidSpecException if the text is not a join token. The message does
+   *     not quote the text
    */
   public static JoinToken parse(String text) {
     Matcher form = FORM.matcher(text.strip());
@@ -53,12 +53,12 @@ public record JoinToken(Payload digest, Payload secret) {
     throw new AssertionError("the check above has failed");
   }
 
-  /** The token that admits to a swarm by one of its secrets. */
+  /** Returns the token for the swarm that has the given root certificate and join secret. */
   public static JoinToken of(X509Certificate root, Payload secret) {
     return new JoinToken(new Payload(Certificates.sha256(root)), secret);
   }
 
-  /** An unpredictable secret. */
+  /** Generates a new join secret from a cryptographically secure source. */
   public static Payload newSecret() {
     Chance chance = Chance.secure();
     java.nio.ByteBuffer bytes = java.nio.ByteBuffer.allocate(SECRET_BYTES);
@@ -66,22 +66,25 @@ public record JoinToken(Payload digest, Payload secret) {
     return new Payload(bytes.array());
   }
 
-  /** Whether a certificate is the root that this token names. */
+  /** Returns whether the certificate is the root certificate whose digest this token contains. */
   public boolean names(X509Certificate root) {
     return MessageDigest.isEqual(digest.bytes(), Certificates.sha256(root));
   }
 
-  /** Whether two secrets are the same; takes the same time whatever they are. */
+  /** Compares two secrets in constant time, and returns whether they are equal. */
   public static boolean sameSecret(Payload one, Payload other) {
     return MessageDigest.isEqual(one.bytes(), other.bytes());
   }
 
-  /** The digest as messages show it. */
+  /** Returns the digest of the root certificate in hexadecimal, as messages display it. */
   public String digestHex() {
     return HexFormat.of().formatHex(digest.bytes());
   }
 
-  /** The text that users copy. It is a secret. */
+  /**
+   * Returns the full token that users copy to a joining node. The result contains the secret, and
+   * must not be logged.
+   */
   public String text() {
     return "SWMTKN-1-" + base36(digest, 50) + "-" + base36(secret, 25);
   }
@@ -92,7 +95,8 @@ public record JoinToken(Payload digest, Payload secret) {
   }
 
   private static Payload bytes(BigInteger value, int size) {
-    byte[] all = value.toByteArray(); // may have a leading zero, or be short
+    // The array may have a leading sign byte, or may be shorter than the required size.
+    byte[] all = value.toByteArray();
     byte[] exact = new byte[size];
     int length = Math.min(all.length, size);
     System.arraycopy(all, all.length - length, exact, size - length, length);

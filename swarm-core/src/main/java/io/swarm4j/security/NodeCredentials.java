@@ -7,11 +7,11 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * What a node proves its identity with, and whom it trusts.
+ * The key and certificates with which a node authenticates itself, and the roots that it trusts.
  *
  * @param key the node's private key
- * @param chain its certificate first, then those that lead to a root
- * @param trust whom it believes
+ * @param chain the node's certificate, followed by the chain to a root
+ * @param trust the root certificates against which the node verifies its peers
  */
 public record NodeCredentials(PrivateKey key, List<X509Certificate> chain, Trust trust) {
 
@@ -19,25 +19,25 @@ public record NodeCredentials(PrivateKey key, List<X509Certificate> chain, Trust
     chain = List.copyOf(chain);
   }
 
-  /** The node's own certificate. */
+  /** Returns the node's own certificate, which is the first in the chain. */
   public X509Certificate certificate() {
     return chain.get(0);
   }
 
-  /** Who the node is. */
+  /** Returns the node's id, role and swarm, as stated in its certificate. */
   public NodeIdentity identity() {
     return NodeIdentity.of(certificate());
   }
 
-  /** When the certificate ends. */
+  /** Returns the time at which the node's certificate expires. */
   public Instant expires() {
     return certificate().getNotAfter().toInstant();
   }
 
   /**
-   * A time in the life of the certificate.
+   * Returns the time at which a given fraction of the certificate's validity period has elapsed.
    *
-   * @param fraction 0 for its begin, 1 for its end
+   * @param fraction a value from 0 for the start of the period to 1 for its end
    */
   public Instant at(double fraction) {
     Instant from = certificate().getNotBefore().toInstant();
@@ -45,7 +45,10 @@ public record NodeCredentials(PrivateKey key, List<X509Certificate> chain, Trust
     return from.plusMillis((long) (life.toMillis() * fraction));
   }
 
-  /** Shows no key. */
+  /**
+   * Returns the node's identity and the expiry of its certificate, without revealing the private
+   * key.
+   */
   @Override
   public String toString() {
     return "NodeCredentials[" + identity() + " until " + expires() + "]";

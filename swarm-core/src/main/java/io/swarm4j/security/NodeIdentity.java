@@ -13,23 +13,23 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
 /**
- * Who a node is, as its certificate says: CN is the node, OU the role, O the swarm, as in the
- * reference.
+ * The identity of a node, as encoded in the subject of its certificate. As in Docker, CN is the
+ * node's id, OU is its role, and O is the swarm's id.
  */
 public record NodeIdentity(NodeId node, NodeRole role, ClusterId cluster) {
   private static final String MANAGER = "swarm-manager";
   private static final String WORKER = "swarm-worker";
 
-  /** The subject of the node's certificate. */
+  /** Returns the distinguished name that is the subject of the node's certificate. */
   public String subject() {
     String unit = role == NodeRole.MANAGER ? MANAGER : WORKER;
     return "CN=" + node + ",OU=" + unit + ",O=" + cluster;
   }
 
   /**
-   * The identity in a certificate, which is not verified here.
+   * Extracts the node identity from a certificate, without verifying the certificate.
    *
-   * @throws PermissionDeniedException if it is no node's certificate
+   * @throws PermissionDeniedException if the subject of the certificate does not identify a node
    */
   public static NodeIdentity of(X509Certificate certificate) {
     String subject = certificate.getSubjectX500Principal().getName();

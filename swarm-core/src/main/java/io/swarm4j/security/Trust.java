@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Whom a node believes: the root certificates of its swarm, of which there are two while the root
- * is being changed. Immutable.
+ * The root certificates against which a node verifies its peers. There is normally one root, and
+ * there are two during a root rotation. Instances are immutable.
  */
 public record Trust(List<X509Certificate> roots) {
 
@@ -27,10 +27,12 @@ public record Trust(List<X509Certificate> roots) {
   }
 
   /**
-   * Says who has presented a certificate chain.
+   * Verifies a certificate chain, and returns the identity of the node that presented it.
    *
-   * @param chain the node's certificate first, then those that lead to a root
-   * @throws PermissionDeniedException if none of the roots vouches for it at that time
+   * @param chain the node's certificate, followed by the chain to a root
+   * @param at the time at which the chain must be valid
+   * @throws PermissionDeniedException if the chain does not lead to a trusted root, is not valid at
+   *     that time, or does not identify a node
    */
   public NodeIdentity identify(List<X509Certificate> chain, Instant at) {
     verify(chain, at);
@@ -38,9 +40,10 @@ public record Trust(List<X509Certificate> roots) {
   }
 
   /**
-   * Verifies a certificate chain.
+   * Verifies that a certificate chain leads to a trusted root and is valid at the given time.
    *
-   * @throws PermissionDeniedException if none of the roots vouches for it at that time
+   * @throws PermissionDeniedException if the chain is empty, does not lead to a trusted root, or is
+   *     not valid at that time
    */
   public void verify(List<X509Certificate> chain, Instant at) {
     if (chain.isEmpty()) {
@@ -48,7 +51,8 @@ public record Trust(List<X509Certificate> roots) {
     }
     PKIXParameters rules = rules(at);
     CertPathValidatorException refused = new CertPathValidatorException("nothing was tried");
-    for (int length = 1; length <= chain.size(); length++) { // any root may end the chain
+    // Try every prefix, because a trusted root may have signed any certificate in the chain.
+    for (int length = 1; length <= chain.size(); length++) {
       try {
         CertPathValidator.getInstance("PKIX")
             .validate(
@@ -57,7 +61,9 @@ public record Trust(List<X509Certificate> roots) {
         return;
       } catch (CertPathValidatorException unproven) {
         if (!isAboutTime(refused)) {
-          refused = unproven; // of several reasons, that of time explains most
+          // Keep a failure about the validity period once there is one, because it is the most
+          // informative.
+          refused = unproven;
         }
       } catch (GeneralSecurityException unfit) {
         throw new SwarmException("certificates cannot be verified", unfit);
@@ -71,7 +77,7 @@ public record Trust(List<X509Certificate> roots) {
     roots.forEach(root -> anchors.add(new TrustAnchor(root, null)));
     try {
       PKIXParameters rules = new PKIXParameters(anchors);
-      rules.setRevocationEnabled(false); // revoked nodes stand in the swarm's state
+      rules.setRevocationEnabled(false); // Revoked nodes are recorded in the swarm's state instead.
       rules.setDate(Date.from(at));
       return rules;
     } catch (GeneralSecurityException unfit) {

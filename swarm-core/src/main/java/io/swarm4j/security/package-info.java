@@ -1,8 +1,10 @@
 /**
- * Who may join a swarm and who is who: join tokens, the identity in a node's certificate, and the
- * contract of a certificate authority.
+ * Provides the types that admit and authenticate nodes: join tokens, node identities, trusted
+ * roots, and the interface of a certificate authority.
  *
- * <p>Nodes use these types by themselves; a program that embeds a swarm does not need them.
+ * <p>Nodes use these types internally, so an application that embeds a swarm does not usually need
+ * them. Start with {@link io.swarm4j.security.JoinToken} and {@link
+ * io.swarm4j.security.NodeIdentity}.
  */
 @NullMarked
 package io.swarm4j.security;

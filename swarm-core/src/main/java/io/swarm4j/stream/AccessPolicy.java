@@ -6,25 +6,31 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Decides who may reach into a task. Called for every attempt, on the caller's thread. */
+/**
+ * Decides who may run commands in a task or attach to it. The policy is consulted for every
+ * attempt, on the caller's thread.
+ */
 @FunctionalInterface
 public interface AccessPolicy {
 
-  /** Lets everybody do everything; what stands before the swarm decides. */
+  /**
+   * The default policy, which allows every attempt. Access control is then left to the code that
+   * calls the swarm.
+   */
   AccessPolicy OPEN = access -> Optional.empty();
 
-  /** Why not; empty if it is allowed. */
+  /** Returns the reason for denying the attempt, or an empty optional to allow it. */
   Optional<String> refusal(Access access);
 
   /**
-   * An attempt.
+   * An attempt to run a command in a task or to attach to it.
    *
-   * @param actor on whose behalf; empty for the program that holds the swarm
-   * @param action what is asked for
-   * @param task the task
-   * @param taskName its name, such as {@code web.4}
-   * @param service the spec that it runs
-   * @param command the command, empty unless the action is {@link Action#EXEC}
+   * @param actor the name of the user, or an empty string for the application that embeds the swarm
+   * @param action the requested kind of access
+   * @param task the task to be accessed
+   * @param taskName the name of the task, such as {@code web.4}
+   * @param service the spec that the task runs
+   * @param command the command to run, or an empty list unless the action is {@link Action#EXEC}
    */
   record Access(
       String actor,
@@ -38,12 +44,15 @@ public interface AccessPolicy {
     }
   }
 
-  /** Ways to reach into a task. */
+  /**
+   * The kinds of access to a task, which are running a command in it and attaching to its standard
+   * streams.
+   */
   enum Action {
     EXEC,
     ATTACH;
 
-    /** Its name in texts. */
+    /** Returns the name of this action in lower case, such as {@code exec}. */
     public String text() {
       return name().toLowerCase(Locale.ROOT);
     }

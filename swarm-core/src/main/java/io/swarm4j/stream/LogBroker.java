@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Reads the output of tasks, wherever they run, as one: merged by time, filtered, with what is
- * missing named.
+ * Reads the logs of tasks on any nodes as a single stream. The broker filters the lines, merges
+ * them by timestamp, and reports any output that is missing.
  *
- * <p>Lines of one task keep their order. Those of different tasks are ordered by the clocks of
- * their nodes; while they are followed, a line that arrives more than 100 ms late comes out of
- * order rather than not at all. Thread-safe.
+ * <p>The lines of one task keep their order. Lines of different tasks are ordered by the clocks of
+ * their nodes. While logs are being followed, a line that arrives more than 100 ms late is
+ * delivered out of order rather than dropped. This class is thread-safe.
  */
 public final class LogBroker {
   private final Loop loop;
@@ -27,12 +27,13 @@ public final class LogBroker {
   private final Supplier<ChangeFeed> changes;
 
   /**
-   * A broker that reads by way of a manager.
+   * Creates a broker that reads logs through a manager.
    *
-   * @param loop on which lines are merged, which is not the manager's own
-   * @param streams reaches the nodes
-   * @param views the newest committed state
-   * @param changes what follows on it
+   * @param loop the loop on which lines are merged and delivered, which must not be the manager's
+   *     control loop
+   * @param streams opens streams to the nodes
+   * @param views supplies the latest committed state
+   * @param changes supplies the feed of subsequent changes to the state
    */
   public LogBroker(
       Loop loop, NodeStreams streams, Supplier<View> views, Supplier<ChangeFeed> changes) {
@@ -43,9 +44,11 @@ public final class LogBroker {
   }
 
   /**
-   * Begins a reading. Nothing comes before it is requested.
+   * Starts reading the logs of the given tasks. No line is delivered until the caller requests
+   * lines through the returned subscription.
    *
-   * @param receiver called on the broker's loop; must not block
+   * @param receiver the receiver of the lines, which is called on the broker's loop and must not
+   *     block
    */
   public LogSubscription read(LogSource source, LogQuery query, LogReceiver receiver) {
     LogReading reading = new LogReading(loop, streams, views, source, query, receiver);

@@ -9,37 +9,38 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /**
- * A line of output and where it comes from.
+ * One line of a task's output.
  *
- * @param at when it was written, by the clock of its node
- * @param stream where it was written to
- * @param bytes its content without the line end; not to be changed
- * @param origin the task that wrote it
+ * @param at the time at which the line was written, according to the clock of the task's node
+ * @param stream the stream to which the line was written, either standard output or standard error
+ * @param bytes the content without the line terminator. The array must not be modified
+ * @param origin the task that wrote the line
  */
 public record LogEntry(Instant at, Stream stream, byte[] bytes, Origin origin) {
 
-  /** The content, read as UTF-8. */
+  /** Returns the content of this line, decoded as UTF-8. */
   public String text() {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** As Docker prints it: {@code balance.1.<task id>@<node> | text}. */
+  /** Returns this line as Docker prints it, in the form {@code web.1.<task id>@<node> | text}. */
   @Override
   public String toString() {
     return origin + " | " + text();
   }
 
   /**
-   * The task that wrote a line.
+   * Identifies the task that wrote a log line.
    *
-   * @param task its identity
-   * @param name its name, such as {@code web.4}
-   * @param service its service
-   * @param slot its slot
-   * @param node where it runs
-   * @param hostname host name of that node
-   * @param generation version of the service's spec that it runs
-   * @param iteration run of a job that it belongs to; 0 otherwise
+   * @param task the id of the task
+   * @param name the name of the task, such as {@code web.4}
+   * @param service the id of the task's service
+   * @param slot the task's slot
+   * @param node the id of the task's node
+   * @param hostname the host name of the task's node
+   * @param generation the version of the service's spec that the task runs
+   * @param iteration the number of the job run that the task belongs to, or 0 if the service is not
+   *     a job
    */
   public record Origin(
       TaskId task,

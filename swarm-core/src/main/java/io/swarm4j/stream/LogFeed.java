@@ -11,11 +11,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log of one task within a reading: opened, cut off, resumed where it was cut off. For use on
- * the reading's loop only.
+ * Reads the log of one task for a {@link LogReading}. If the stream from the node breaks, the feed
+ * can be reopened, and resumes after the last line that it received. It must be used only on the
+ * loop of its {@code LogReading}.
  */
 final class LogFeed {
-  /** How much of one log may wait at the manager, in the unit of {@link ToTask.Credit}. */
+  /**
+   * The flow-control window, which limits how much of one task's log may be buffered at the
+   * manager. The unit is that of {@link ToTask.Credit}.
+   */
   static final int CREDIT = 64 * 1024;
 
   private static final NodeStreams.Stream NONE = part -> {};
@@ -34,9 +38,10 @@ final class LogFeed {
   private int skip;
 
   /**
-   * Of a log that was not opened yet.
+   * Creates a feed that is not open yet, and adds it as an input to the merge.
    *
-   * @param old whether there may be lines from before the reading; of others all are wanted
+   * @param old whether the task may have written lines before the subscription began. The query's
+   *     {@code tail} applies only to such tasks
    */
   LogFeed(LogEntry.Origin origin, LogMerge<LogFeed> merge, boolean old) {
     this.origin = origin;
@@ -44,7 +49,10 @@ final class LogFeed {
     this.input = merge.add(this);
   }
 
-  /** Opens it, or takes it up again after the last line that came. */
+  /**
+   * Opens the stream from the task's node. If the feed was open before, the stream resumes after
+   * the last line received.
+   */
   void open(NodeStreams streams, LogQuery query, Consumer<FromTask> receiver) {
     open = true;
     skip = lastAt == null ? 0 : sameAsLast;
@@ -60,20 +68,22 @@ final class LogFeed {
     return open;
   }
 
-  /** Whether nothing will come of it any more. */
+  /** Returns whether this feed is permanently closed and will receive no more lines. */
   boolean isFinished() {
     return finished;
   }
 
-  /** How many messages have come. */
+  /** Returns the number of batches of lines that this feed has received. */
   long messages() {
     return messages;
   }
 
   /**
-   * Takes lines in; those that came before it was cut off are passed over.
+   * Passes a batch of received lines to the merge. After a reconnect, the lines that were already
+   * received are skipped.
    *
-   * @return whether lines are missing before them: the last one that came is not there any more
+   * @return whether lines were lost before this batch, because the node no longer has the last line
+   *     that was received
    */
   boolean lines(List<LogLine> lines, Instant now) {
     messages++;
@@ -94,13 +104,16 @@ final class LogFeed {
     return lost;
   }
 
-  /** It has told all that there was when it was opened. */
+  /** Records that the node has sent all lines that existed when the stream was opened. */
   void caughtUp() {
     cuts = 0;
     input.catchUp();
   }
 
-  /** A line has left: there is room for another. */
+  /**
+   * Records that a line has left the buffer. Flow-control credit is returned to the node once half
+   * of the window has been consumed.
+   */
   void taken(LogLine line) {
     taken += FromTask.cost(line);
     if (taken >= CREDIT / 2) {
@@ -109,12 +122,15 @@ final class LogFeed {
     }
   }
 
-  /** How often it was cut off since it last said anything. */
+  /**
+   * Returns the number of times that the stream has been disconnected since it last delivered any
+   * data.
+   */
   int cuts() {
     return cuts;
   }
 
-  /** The stream is over; more may come by another. */
+  /** Records that the current stream has ended. The feed may be reopened later. */
   void cutOff() {
     cuts++;
     open = false;
@@ -123,7 +139,7 @@ final class LogFeed {
     input.catchUp();
   }
 
-  /** It is over for good. */
+  /** Closes this feed permanently, and cancels its stream if it is open. */
   void finish() {
     if (open) {
       stream.send(new ToTask.Cancel());

@@ -8,34 +8,37 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Output that belongs to a result and is not in it.
+ * Reports that some output of a task is missing from the result of a log query.
  *
- * @param task whose output is missing
- * @param name name of that task, such as {@code web.4}
- * @param node where it is; null if it has no node
- * @param hostname host name of that node, empty if it has none
- * @param cause why
- * @param text the same in words
+ * @param task the id of the task whose output is missing
+ * @param name the name of the task, such as {@code web.4}
+ * @param node the id of the task's node, or null if the task has no node
+ * @param hostname the host name of the task's node, or an empty string if the task has no node
+ * @param cause the reason why the output is missing
+ * @param text a human-readable description of the cause
  */
 public record LogGap(
     TaskId task, String name, @Nullable NodeId node, String hostname, Cause cause, String text) {
 
-  /** Why output is missing. */
+  /** The reason why the output of a task is missing. */
   public enum Cause {
-    /** The node is unreachable, or was lost meanwhile. */
+    /** The task's node is unreachable, or the connection to it was lost while reading. */
     NODE_UNREACHABLE,
-    /** No node has been found for the task. */
+    /** The task has not been assigned to a node. */
     NOT_SCHEDULED,
     /**
-     * The node has not taken the task up, has removed it with its output, or could not keep lines
-     * until they were read.
+     * The node does not have the output. It has not received the task yet, has removed the task
+     * with its log, or has discarded lines before they were read.
      */
     NOTHING_THERE,
-    /** The runtime or its log driver gives no output. */
+    /** The runtime or its log driver does not provide the task's output. */
     REFUSED
   }
 
-  /** Summary in the words of Docker; empty if nothing is missing. */
+  /**
+   * Returns a warning in Docker's wording that summarizes the gaps, or an empty string if there are
+   * none.
+   */
   public static String warning(List<LogGap> gaps) {
     if (gaps.isEmpty()) {
       return "";

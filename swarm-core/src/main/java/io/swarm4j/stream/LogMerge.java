@@ -12,16 +12,20 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders the lines of many logs by time.
+ * Merges the lines of several logs in timestamp order.
  *
- * <p>A line goes out when no earlier one can come any more: every other log has a later line or has
- * ended. A log that has caught up with the current may stay silent for ever, so it is waited for no
- * longer than {@link #WINDOW} after the line's arrival. Not thread-safe.
+ * <p>A line is released when no earlier line can arrive, which is the case when every other log has
+ * a later line buffered or has ended. A followed log that has delivered its backlog may stay silent
+ * indefinitely. A line therefore waits for such a log for at most {@link #WINDOW} after its own
+ * arrival. This class is not thread-safe.
  *
- * @param <T> what a log belongs to
+ * @param <T> the type of the object that identifies each log
  */
 final class LogMerge<T> {
-  /** How much later than lines of other tasks a line may arrive and still take its place. */
+  /**
+   * How long a line is held back so that earlier lines from other tasks can still be sorted before
+   * it.
+   */
   static final Duration WINDOW = Duration.ofMillis(100);
 
   private final PriorityQueue<Input> ready =
@@ -32,7 +36,7 @@ final class LogMerge<T> {
   private int behind;
   private long inputs;
 
-  /** One log. */
+  /** The buffered lines of one of the merged logs. */
   final class Input {
     private final long number = ++inputs;
     private final ArrayDeque<Batch> batches = new ArrayDeque<>();
@@ -50,7 +54,7 @@ final class LogMerge<T> {
       return batches.element().lines().get(next);
     }
 
-    /** Lines in order that have just arrived. */
+    /** Appends lines that have just arrived, which must be in order. */
     void add(List<LogLine> lines, Instant now) {
       if (lines.isEmpty() || ended) {
         return;
@@ -63,7 +67,10 @@ final class LogMerge<T> {
       }
     }
 
-    /** From now on it may be silent for ever. */
+    /**
+     * Marks this log as having delivered its backlog, so that the merge no longer waits
+     * indefinitely for its next line.
+     */
     void catchUp() {
       if (!caughtUp) {
         if (silent.contains(this)) {
@@ -73,7 +80,7 @@ final class LogMerge<T> {
       }
     }
 
-    /** It has no more than what was added. */
+    /** Marks this log as complete. Lines that are already buffered are still delivered. */
     void end() {
       if (!ended) {
         fallSilent(false);
@@ -100,17 +107,20 @@ final class LogMerge<T> {
 
   private record Batch(List<LogLine> lines, Instant arrived) {}
 
-  /** A line and whom its log belongs to. */
+  /** A line of the merged output, together with the owner of the log that it came from. */
   record Next<T>(T owner, LogLine line) {}
 
-  /** One more log. */
+  /** Adds a log to this merge, and returns the input that accepts its lines. */
   Input add(T owner) {
     Input input = new Input(owner);
     input.fallSilent(true);
     return input;
   }
 
-  /** The next line in order; null if it is not certain yet which one that is. */
+  /**
+   * Removes and returns the next line in timestamp order. Returns null if no line is buffered, or
+   * if an earlier line could still arrive.
+   */
   @Nullable Next<T> poll(Instant now) {
     Input first = ready.peek();
     if (first == null || behind > 0) {
@@ -133,18 +143,24 @@ final class LogMerge<T> {
     return input.batches.element().arrived().plus(WINDOW);
   }
 
-  /** When {@link #poll} may have a line though nothing arrives; null if only an arrival helps. */
+  /**
+   * Returns the time at which {@link #poll} can release a line even if nothing else arrives, or
+   * null if the merge needs more input first.
+   */
   @Nullable Instant wakeAt() {
     Input first = ready.peek();
     return first == null || behind > 0 ? null : due(first);
   }
 
-  /** Whether a log that is still behind has said nothing so far. */
+  /**
+   * Returns whether the merge is blocked on the given log, because that log has no buffered lines
+   * and has not finished delivering its backlog.
+   */
   boolean awaits(Input input) {
     return !input.caughtUp && silent.contains(input);
   }
 
-  /** Whether lines wait in here. */
+  /** Returns whether no lines are buffered. */
   boolean isEmpty() {
     return ready.isEmpty();
   }

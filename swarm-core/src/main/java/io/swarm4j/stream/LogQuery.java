@@ -12,18 +12,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which part of the output of several tasks is wanted. Empty sets exclude nothing.
+ * Selects the log lines to read from a set of tasks. Start from {@link #ALL}, {@link #FOLLOW} or
+ * {@link #builder}. An empty set in a filter matches all tasks.
  *
- * @param follow whether to wait for more, also of tasks that come later
- * @param tail how many of the last lines of each task, as in Docker; null for all
- * @param since only lines from then on; null for all
- * @param until only lines before then; null for all
- * @param stdout whether standard output is wanted; by default true
- * @param stderr whether standard error is wanted; by default true
- * @param slots numbers of slots
- * @param nodes host names or ids of nodes
- * @param generations versions of the service's spec that the tasks run
- * @param iterations runs of a job that the tasks belong to
+ * @param follow whether to keep waiting for new lines, including those of tasks that start later.
+ *     The default is false
+ * @param tail the number of most recent lines to read from each task, as in Docker, or null for all
+ *     lines
+ * @param since the earliest timestamp to include, or null for no lower bound
+ * @param until the timestamp before which lines are included, or null for no upper bound
+ * @param stdout whether to include standard output; null means true
+ * @param stderr whether to include standard error; null means true
+ * @param slots the numbers of the slots to include
+ * @param nodes the host names or ids of the nodes to include
+ * @param generations the spec versions whose tasks are included
+ * @param iterations the numbers of the job runs whose tasks are included
  */
 @RecordBuilder
 public record LogQuery(
@@ -39,12 +42,31 @@ public record LogQuery(
     Set<Integer> iterations)
     implements LogQueryBuilder.With {
 
-  /** All that there is now. */
+  /** The query for all lines that have been written so far. */
   public static final LogQuery ALL = LogQueryBuilder.builder().build();
 
-  /** All that there is, and what comes. */
+  /**
+   * The query for all lines that have been written so far, and all lines that are written later.
+   */
   public static final LogQuery FOLLOW = LogQueryBuilder.builder().follow(true).build();
 
+  /**
+   * Creates and validates a query.
+   *
+   * @param follow whether to keep waiting for new lines, including those of tasks that start later
+   * @param tail the number of most recent lines to read from each task, as in Docker, or null for
+   *     all lines
+   * @param since the earliest timestamp to include, or null for no lower bound
+   * @param until the timestamp before which lines are included, or null for no upper bound
+   * @param stdout whether to include standard output; null means true
+   * @param stderr whether to include standard error; null means true
+   * @param slots the numbers of the slots to include
+   * @param nodes the host names or ids of the nodes to include
+   * @param generations the spec versions whose tasks are included
+   * @param iterations the numbers of the job runs whose tasks are included
+   * @throws io.swarm4j.model.InvalidSpecException if {@code tail} is negative, both streams are
+   *     excluded, or {@code until} is not after {@code since}
+   */
   public LogQuery {
     stdout = stdout == null || stdout;
     stderr = stderr == null || stderr;
@@ -73,12 +95,15 @@ public record LogQuery(
     return set == null ? Set.of() : Set.copyOf(set);
   }
 
-  /** Starts from {@link #ALL}. */
+  /** Returns a new builder that has the values of {@link #ALL}. */
   public static LogQueryBuilder builder() {
     return LogQueryBuilder.builder();
   }
 
-  /** Whether lines of a task are wanted, as far as the task itself decides that. */
+  /**
+   * Returns whether the task matches this query's filters for slots, nodes, spec versions and job
+   * runs.
+   */
   boolean wants(Task task, @Nullable Node node) {
     return (slots.isEmpty()
             || (task.slot() instanceof SlotKey.Numbered slot && slots.contains(slot.number())))
@@ -90,10 +115,12 @@ public record LogQuery(
   }
 
   /**
-   * What is asked of each task, all of it or from a time on.
+   * Returns the options with which the log of one task is requested from its node.
    *
-   * @param old whether the task may have written something before the reading began: its last lines
-   *     count from then
+   * @param from the timestamp at which to resume an interrupted stream, or null for the first
+   *     request
+   * @param old whether the task may have written lines before the subscription began. The {@code
+   *     tail} limit applies only to such tasks
    */
   LogOptions options(@Nullable Instant from, boolean old) {
     return new LogOptions(
@@ -104,7 +131,10 @@ public record LogQuery(
         Boolean.TRUE.equals(stderr));
   }
 
-  /** Whether a line comes too late to be wanted. */
+  /**
+   * Returns whether a line with the given timestamp is at or after {@link #until}, and is therefore
+   * excluded.
+   */
   boolean isOver(Instant at) {
     return until != null && !at.isBefore(until);
   }

@@ -24,22 +24,39 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One reading of the output of many tasks: opens the logs of those that match, now and later, and
- * hands their lines on in order of time. All state lives on one loop, on which the receiver is
- * called, too.
+ * Implements one subscription to the logs of several tasks. It opens the log of each matching task,
+ * including tasks that start later if the query follows, and delivers their lines in timestamp
+ * order.
+ *
+ * <p>The subscription owns a {@link LogFeed} for each task, the {@link LogMerge} that orders their
+ * lines, the receiver's outstanding demand, and the gaps found so far. All state is confined to one
+ * loop, on which the receiver is also called.
+ *
+ * <p>Ordering requires waiting for every log, so one silent node could stall all output. The
+ * subscription prefers progress to completeness. After a timeout it continues without a silent log,
+ * and reports a gap unless the log is being followed.
  */
 final class LogReading implements LogSubscription {
-  /** How long a log that is not followed may say nothing before it is counted as missing. */
+  /**
+   * How long a query that does not follow waits for a silent log before it reports that log as
+   * missing.
+   */
   static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** How soon a log that was cut off is opened again, at first and at last. */
+  /**
+   * The initial delay before a disconnected log is reopened. The delay doubles with each attempt,
+   * up to {@link #LAST_RETRY}.
+   */
   private static final Duration FIRST_RETRY = Duration.ofMillis(500);
 
   private static final Duration LAST_RETRY = Duration.ofSeconds(16);
 
   static final String LOSS = "lines are missing: newer ones took their place before they were read";
 
-  /** How long the lines of others wait for the first word of a log that is followed. */
+  /**
+   * How long the lines of other tasks are held back while waiting for the first message from a
+   * followed log.
+   */
   static final Duration FIRST_WORD = Duration.ofSeconds(2);
 
   private final Loop loop;
@@ -75,7 +92,10 @@ final class LogReading implements LogSubscription {
     this.receiver = receiver;
   }
 
-  /** Opens what there is. Loop only. */
+  /**
+   * Opens the logs of all matching tasks in the given state. This method is called again with a new
+   * watch if the previous watch was lost. It must be called on the loop.
+   */
   void begin(View view, AutoCloseable newWatch) {
     watch = newWatch;
     if (over) {
@@ -99,7 +119,10 @@ final class LogReading implements LogSubscription {
     pump();
   }
 
-  /** Follows what has changed. Loop only. */
+  /**
+   * Opens, reopens or closes logs in response to committed changes of tasks and nodes. This method
+   * must be called on the loop.
+   */
   void changed(View view, List<Change> changes) {
     if (over) {
       return;
@@ -136,9 +159,10 @@ final class LogReading implements LogSubscription {
   }
 
   /**
-   * Opens the log of a task if it is wanted and there.
+   * Opens or reopens the log of a task if the task matches the query and has been assigned to a
+   * node.
    *
-   * @param old whether the task may have written something before the reading began
+   * @param old whether the task may have written lines before the subscription began
    */
   private void consider(View view, Task task, boolean old) {
     Node node = task.nodeId() == null ? null : view.node(task.nodeId());
@@ -192,7 +216,12 @@ final class LogReading implements LogSubscription {
     watchOver(feed, feed.messages());
   }
 
-  /** Lines of others must not wait for ever for a log that says nothing. */
+  /**
+   * Schedules a check for a log that stays silent, so that it cannot block the lines of other tasks
+   * indefinitely.
+   *
+   * @param seen the number of messages that the feed has received so far
+   */
   private void watchOver(LogFeed feed, long seen) {
     loop.schedule(
         query.follow() ? FIRST_WORD : TIMEOUT,
@@ -233,7 +262,10 @@ final class LogReading implements LogSubscription {
     pumpSoon();
   }
 
-  /** Once for all that has arrived by then: what tasks say comes in many small messages. */
+  /**
+   * Schedules one delivery pass for all messages that have arrived by then. This batches the work,
+   * because task output arrives in many small messages.
+   */
   private void pumpSoon() {
     if (!pumping) {
       pumping = true;
@@ -263,13 +295,16 @@ final class LogReading implements LogSubscription {
       boolean told = feed.cuts() > 1;
       retryLater(feed);
       if (told || cause == LogGap.Cause.NOTHING_THERE) {
-        return; // the node is about to take it up
+        return; // The gap was already reported, or the node has not received the task yet.
       }
     }
     gap(feed, cause, failed.text());
   }
 
-  /** It may have been the way to the node that broke, of which no change of the state tells. */
+  /**
+   * Schedules an attempt to reopen the log, with exponential backoff. A timer is needed because a
+   * broken connection to the node does not necessarily cause a change in the state.
+   */
   private void retryLater(LogFeed feed) {
     Duration wait = FIRST_RETRY.multipliedBy(1L << Math.min(feed.cuts() - 1, 5));
     loop.schedule(
@@ -349,7 +384,11 @@ final class LogReading implements LogSubscription {
             .allMatch(task -> feeds.containsKey(task.id()) || task.state().isTerminal());
   }
 
-  /** A timer that comes too early does no harm, and is cheaper than one that is set anew. */
+  /**
+   * Schedules a delivery pass for the time at which the merge can release its next line. An
+   * existing timer that fires earlier is kept, because an early pass is harmless and cheaper than
+   * rescheduling.
+   */
   private void wakeUpInTime(Instant now) {
     Instant at = demand > 0 ? merge.wakeAt() : null;
     if (at == null || (wakeAt != null && !at.isBefore(wakeAt))) {
@@ -368,7 +407,9 @@ final class LogReading implements LogSubscription {
 
   @Override
   public void request(long lines) {
-    if (loop.isCurrent() && delivering) { // a receiver may ask for one line at a time
+    // A receiver may request one line at a time from its callback. The running delivery pass then
+    // picks up the new demand.
+    if (loop.isCurrent() && delivering) {
       addDemand(lines);
       return;
     }

@@ -2,22 +2,22 @@ package io.swarm4j.stream;
 
 import java.util.List;
 
-/** Gets the output of several tasks, one call at a time. */
+/** Receives the merged log lines of several tasks. Its methods are never called concurrently. */
 public interface LogReceiver {
 
-  /** A line. */
+  /** Called for each log line. */
   void entry(LogEntry entry);
 
   /**
-   * Output of a task is missing from here on; of a task that is followed more may come later, when
-   * its node is back.
+   * Called when some output of a task is missing at this point of the stream. If the logs are being
+   * followed, more output of that task may arrive when its node is reachable again.
    */
   default void gap(LogGap gap) {}
 
   /**
-   * There is no more. Called once, unless the reading was closed before.
+   * Called once after the last line, unless the subscription was closed earlier.
    *
-   * @param gaps all that was missing
+   * @param gaps all gaps that were reported during the subscription
    */
   default void end(List<LogGap> gaps) {}
 }

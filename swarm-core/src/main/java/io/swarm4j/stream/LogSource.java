@@ -7,19 +7,19 @@ import io.swarm4j.model.TaskId;
 import io.swarm4j.store.View;
 import java.util.List;
 
-/** Whose output is read. */
+/** Selects the tasks whose logs are read. */
 public sealed interface LogSource {
 
-  /** The tasks that belong to it now, ended ones included. */
+  /** Returns the tasks that this source currently selects, including finished tasks. */
   List<Task> tasks(View view);
 
-  /** Whether more tasks may come to belong to it. */
+  /** Returns whether this source may select additional tasks in the future. */
   boolean mayGrow(View view);
 
-  /** Whether a task belongs to it. */
+  /** Returns whether this source selects the given task. */
   boolean contains(View view, Task task);
 
-  /** One task. */
+  /** Selects a single task. */
   record OfTask(TaskId id) implements LogSource {
     @Override
     public List<Task> tasks(View view) {
@@ -38,7 +38,9 @@ public sealed interface LogSource {
     }
   }
 
-  /** The tasks of a service, until it is removed. */
+  /**
+   * Selects all tasks of a service, including tasks that are created until the service is removed.
+   */
   record OfService(ServiceId id) implements LogSource {
     @Override
     public List<Task> tasks(View view) {
@@ -57,7 +59,7 @@ public sealed interface LogSource {
     }
   }
 
-  /** The tasks of all services with a label, such as those of a stack. */
+  /** Selects the tasks of all services that have a given label, such as the services of a stack. */
   record OfLabel(String key, String value) implements LogSource {
     @Override
     public List<Task> tasks(View view) {

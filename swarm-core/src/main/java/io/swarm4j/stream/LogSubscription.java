@@ -1,12 +1,18 @@
 package io.swarm4j.stream;
 
-/** A reading under way. Thread-safe. */
+/** Controls an active subscription to the logs of tasks. Implementations are thread-safe. */
 public interface LogSubscription extends AutoCloseable {
 
-  /** Lets that many more lines come. */
+  /**
+   * Requests the given number of additional lines. Lines are delivered only as far as they have
+   * been requested.
+   */
   void request(long lines);
 
-  /** Ends the reading; the receiver is not called any more once this has taken effect. */
+  /**
+   * Cancels this subscription. The cancellation is asynchronous, and the receiver is not called
+   * after it has taken effect.
+   */
   @Override
   void close();
 }

@@ -28,9 +28,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The manager's end of a command beside a task, or of a connection to a task. */
+/**
+ * The manager's side of an exec or attach session. It copies data between the caller's local
+ * streams and the stream to the task's node, with flow control in both directions.
+ */
 final class RemoteInteraction implements Interaction, Consumer<FromTask> {
-  /** How much output may wait at the manager, in bytes. */
+  /**
+   * The flow-control window, which limits how many bytes of output may be buffered at the manager.
+   */
   static final int CREDIT = 256 * 1024;
 
   private static final int CHUNK = 8 * 1024;
@@ -48,9 +53,10 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
   private long written;
 
   /**
-   * One that has not begun.
+   * Creates a session that has not started yet.
    *
-   * @param record hears how it ended, before anybody else does
+   * @param record receives the exit code or the failure before the stage from {@link #exit}
+   *     completes
    */
   RemoteInteraction(
       ExecStreams local,
@@ -64,7 +70,11 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
     this.input = new SerialWork(threads, this::pump);
   }
 
-  /** Begins; {@code open} gets who listens. */
+  /**
+   * Opens the stream to the node and starts copying data.
+   *
+   * @param open opens the stream, given the consumer for the node's messages
+   */
   void begin(Function<Consumer<FromTask>, NodeStreams.Stream> open) {
     opened = open.apply(this);
     wake(output);
@@ -101,7 +111,8 @@ final class RemoteInteraction implements Interaction, Consumer<FromTask> {
 
   private void write() {
     if (opened == null) {
-      return; // comes again once credit can be given back
+      // Credit cannot be returned before the stream is open. begin() triggers this method again.
+      return;
     }
     for (FromTask part = arrived.poll(); part != null; part = arrived.poll()) {
       if (part instanceof FromTask.Output out) {

@@ -5,26 +5,30 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Work that is done again whenever there is something new for it, one run at a time, and takes a
- * thread only then. Thread-safe.
+ * Runs a piece of work on an executor whenever it is signaled, but never concurrently with itself.
+ * Signals that arrive during a run are coalesced into one further run. No thread is occupied
+ * between runs. This class is thread-safe.
  */
 public final class SerialWork implements Runnable {
   private final Executor threads;
   private final Runnable work;
 
-  /** Wake-ups not yet answered; the thread that raises it from zero runs the work. */
+  /**
+   * The number of signals that have not been handled yet. The thread that raises it from zero
+   * submits the work to the executor.
+   */
   private final AtomicInteger wakeUps = new AtomicInteger();
 
-  /** Work that was not asked for yet. */
+  /** Creates an instance that does not run the work until {@link #wake} is called. */
   public SerialWork(Executor threads, Runnable work) {
     this.threads = threads;
     this.work = work;
   }
 
   /**
-   * Notes that there is something new. Does not block.
+   * Signals that the work must run again. This method does not block.
    *
-   * @throws RejectedExecutionException if there are no more threads to be had
+   * @throws RejectedExecutionException if the executor rejects the work
    */
   public void wake() {
     if (wakeUps.getAndIncrement() == 0) {

@@ -30,8 +30,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reaches into tasks, wherever they run: as far as the policy allows it, and on the record.
- * Thread-safe; no method blocks.
+ * Runs commands in tasks, attaches to tasks, and stops or signals tasks on any node. Exec and
+ * attach requests are checked against the {@link AccessPolicy} and recorded in the audit trail.
+ *
+ * <p>This class is thread-safe, and none of its methods block.
  */
 public final class TaskConsole {
   private final NodeStreams streams;
@@ -42,9 +44,10 @@ public final class TaskConsole {
   private final AtomicLong lastSession = new AtomicLong();
 
   /**
-   * A console that works by way of a manager.
+   * Creates a console that reaches tasks through a manager.
    *
-   * @param threads on which the caller's streams are read and written; they may block
+   * @param threads the executor on which the caller's streams are read and written, whose threads
+   *     may block
    */
   public TaskConsole(
       NodeStreams streams,
@@ -60,12 +63,13 @@ public final class TaskConsole {
   }
 
   /**
-   * Runs a command beside a task.
+   * Runs a command inside a task, as {@code docker exec} does.
    *
-   * @param state tells name and spec of the task
-   * @return its exit fails with {@link UnavailableException} if the node is unreachable, with
-   *     {@link ConflictException} if the runtime refuses
-   * @throws PermissionDeniedException if the policy does not allow it
+   * @param state the state from which the task's name and spec are read
+   * @return the session. Its exit stage fails with {@link UnavailableException} if the node is
+   *     unreachable, and with {@link ConflictException} if the runtime rejects the command
+   * @throws PermissionDeniedException if the access policy denies the request
+   * @throws ConflictException if the task has not been assigned to a node
    */
   public Interaction exec(State state, Task task, ExecSpec spec, ExecStreams local) {
     String name = state.nameOf(task);
@@ -85,9 +89,10 @@ public final class TaskConsole {
   }
 
   /**
-   * Connects to the input and outputs of a task; see {@link #exec}.
+   * Attaches to the standard streams of a task, as {@code docker attach} does. Failures are
+   * reported as for {@link #exec}.
    *
-   * @param stdin whether input is passed on
+   * @param stdin whether the caller's input is forwarded to the task
    */
   public Interaction attach(
       State state, Task task, String actor, boolean stdin, ExecStreams local) {
@@ -137,20 +142,21 @@ public final class TaskConsole {
   }
 
   /**
-   * Ends what runs a task, as if it had failed by itself.
+   * Stops the program of a task, which the swarm then treats as a failure of the task.
    *
-   * @return completes once it has ended; fails with {@link NotFoundException} if the node has
-   *     nothing of the task
+   * @return a stage that completes when the program has stopped, or fails with {@link
+   *     NotFoundException} if the node does not have the task
    */
   public CompletionStage<@Nullable Void> stop(Task task, String name, Duration grace) {
     return tell(nodeOf(task, name), new TaskRequest.Stop(task.id(), grace));
   }
 
   /**
-   * Sends a signal to what runs a task.
+   * Sends a signal to the program of a task.
    *
-   * @param signal such as {@code HUP}
-   * @return completes once it is sent; see {@link #stop}
+   * @param signal the name of the signal, such as {@code HUP}
+   * @return a stage that completes when the signal has been sent, or fails with {@link
+   *     NotFoundException} if the node does not have the task
    */
   public CompletionStage<@Nullable Void> signal(Task task, String name, String signal) {
     return tell(nodeOf(task, name), new TaskRequest.Signal(task.id(), signal));
@@ -172,7 +178,10 @@ public final class TaskConsole {
     return done.minimalCompletionStage();
   }
 
-  /** Whose interaction it is, for the audit trail. */
+  /**
+   * Remembers the user and task of an exec or attach session, in order to record the end of the
+   * session in the audit trail.
+   */
   private final class Record {
     private final String actor;
     private final Task task;

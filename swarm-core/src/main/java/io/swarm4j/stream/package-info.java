@@ -1,6 +1,6 @@
 /**
- * What users exchange with running tasks from a manager: the output of many tasks read as one,
- * commands run beside a task.
+ * Gives users access to running tasks through a manager. It reads the logs of many tasks as one
+ * stream, runs commands in tasks, and attaches to them.
  *
  * <p>Start with {@link io.swarm4j.stream.LogQuery} to read logs, and with {@link
  * io.swarm4j.stream.AccessPolicy} to restrict commands.

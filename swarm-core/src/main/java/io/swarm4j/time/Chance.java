@@ -6,9 +6,9 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * A source of random numbers; the same seed gives the same numbers on every machine.
+ * A source of random numbers. A seeded instance produces the same numbers on every machine.
  *
- * <p>Not thread-safe: each loop has its own.
+ * <p>This class is not thread-safe, so each {@link Loop} uses its own instance.
  */
 public final class Chance {
   private final RandomGenerator source;
@@ -17,49 +17,57 @@ public final class Chance {
     this.source = source;
   }
 
-  /** Numbers that follow from {@code seed}. */
+  /** Returns a deterministic generator whose numbers depend only on the seed. */
   public static Chance seeded(long seed) {
     return new Chance(new SplittableRandom(seed));
   }
 
-  /** Unpredictable numbers, fit for tokens and keys. */
+  /** Returns a cryptographically secure generator, which is suitable for tokens and keys. */
   public static Chance secure() {
     return new Chance(new SecureRandom());
   }
 
-  /** Numbers that differ from run to run, fast, unfit for secrets. */
+  /** Returns a fast generator with a random seed. It is not suitable for secrets. */
   public static Chance unpredictable() {
     return seeded(new SecureRandom().nextLong());
   }
 
-  /** 64 random bits. */
+  /** Returns 64 random bits. */
   public long nextLong() {
     return source.nextLong();
   }
 
-  /** A number from 0 to {@code bound - 1}. */
+  /** Returns a random number from 0 to {@code bound - 1}. */
   public int nextInt(int bound) {
     return source.nextInt(bound);
   }
 
-  /** True with probability {@code p}, 0 to 1. */
+  /** Returns true with the given probability, which is between 0 and 1. */
   public boolean withProbability(double p) {
     return source.nextDouble() < p;
   }
 
-  /** A duration from {@code least} to {@code most}. */
+  /**
+   * Returns a random duration from {@code least} to {@code most}, both inclusive. Returns {@code
+   * least} if {@code most} is not longer.
+   */
   public Duration between(Duration least, Duration most) {
     long span = most.minus(least).toNanos();
     return span <= 0 ? least : least.plusNanos(source.nextLong(span + 1));
   }
 
-  /** {@code value} changed by up to {@code fraction} of itself, up or down. */
+  /**
+   * Returns the duration randomly increased or decreased by up to the given fraction of its length.
+   */
   public Duration jitter(Duration value, double fraction) {
     long most = (long) (value.toNanos() * fraction);
     return between(value.minusNanos(most), value.plusNanos(most));
   }
 
-  /** A generator whose numbers are independent of those drawn from this one later. */
+  /**
+   * Returns a new generator that is seeded from this one. Its numbers are unaffected by later use
+   * of this generator. The new generator is never cryptographically secure.
+   */
   public Chance fork() {
     return seeded(source.nextLong());
   }

@@ -10,10 +10,11 @@ import io.swarm4j.model.ServiceId;
 import io.swarm4j.model.TaskId;
 
 /**
- * Makes new ids; as deterministic, and as little thread-safe, as the chance that it draws from.
+ * Generates the ids of new objects from a {@link Chance}. The ids are deterministic if that source
+ * is seeded. This class is not thread-safe.
  *
- * <p>All bits of an id are random, but for those of tasks: tasks made one after the other share
- * bits, as {@link TaskId} tells.
+ * <p>All bits of an id are random, except in task ids. Consecutive task ids share some bits, as
+ * {@link TaskId} explains.
  */
 public final class Ids {
   private final Chance chance;

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A loop on a daemon thread of its own.
+ * A {@link Loop} that runs on a dedicated daemon thread.
  *
- * <p>Timers run on the monotonic clock, so that a step of the wall clock moves none of them.
+ * <p>Timers use the monotonic clock, so adjustments of the wall clock do not affect them.
  */
 final class RealLoop implements Loop {
   private static final Logger LOG = LoggerFactory.getLogger(RealLoop.class);
@@ -72,7 +72,8 @@ final class RealLoop implements Loop {
   }
 
   private static long saturatedNanos(Duration delay) {
-    long longest = Long.MAX_VALUE / 4; // keeps the sum with nanoTime comparable
+    // This cap keeps deadlines comparable after they are added to nanoTime().
+    long longest = Long.MAX_VALUE / 4;
     return delay.compareTo(Duration.ofNanos(longest)) >= 0 ? longest : delay.toNanos();
   }
 

@@ -4,9 +4,18 @@ import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** The machine's clock, real threads, unpredictable chance. */
+/**
+ * The {@link Time} for production use, which is backed by the system clocks, real threads and
+ * randomly seeded generators.
+ *
+ * <p>Each loop has a dedicated daemon thread, so runs are not reproducible as they are under {@link
+ * VirtualTime}. This class is thread-safe.
+ */
 public final class RealTime implements Time {
-  /** A thread that starts on demand does not join the group of the task whose call needs it. */
+  /**
+   * The thread group for new threads, which is that of the creator of this object. Without it, a
+   * thread that is started on demand would join the group of whichever task triggered its start.
+   */
   private final ThreadGroup home = Thread.currentThread().getThreadGroup();
 
   @Override

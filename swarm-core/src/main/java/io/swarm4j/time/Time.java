@@ -4,42 +4,54 @@ import java.time.Instant;
 import java.util.concurrent.ThreadFactory;
 
 /**
- * Where a swarm gets its time, threads and chance from: {@link RealTime} or {@link VirtualTime}.
+ * The source of a swarm's clocks, threads and random numbers. Production code uses {@link
+ * RealTime}, and simulations use {@link VirtualTime}.
  *
- * <p>Thread-safe.
+ * <p>Components obtain all of these from this interface rather than from the JDK, which is what
+ * makes a simulation reproducible. {@code RealTime} is thread-safe, whereas {@code VirtualTime}
+ * must be used by a single thread.
  */
 public interface Time {
 
-  /** The current time. */
+  /** Returns the current wall-clock time. */
   Instant now();
 
-  /** Reads the monotonic clock; see {@link Loop#nanoTime}. The default follows {@link #now}. */
+  /**
+   * Returns the value of the monotonic clock, as described for {@link Loop#nanoTime}. The default
+   * implementation derives the value from {@link #now}.
+   */
   default long nanoTime() {
     Instant now = now();
     return now.getEpochSecond() * 1_000_000_000L + now.getNano();
   }
 
   /**
-   * Starts a loop.
+   * Creates and starts a new event loop.
    *
-   * @param name name of its thread, if it has one of its own
+   * @param name the name of the loop's thread, if the loop has a dedicated thread
    */
   Loop newLoop(String name);
 
   /**
-   * A source of chance of its own for one user; under virtual time it follows from the seed and the
-   * order of calls.
+   * Returns a new random number generator for use by a single component. Under virtual time, its
+   * numbers are determined by the seed and by the order of calls to this method.
    */
   Chance newChance();
 
   /**
-   * Makes daemon threads for blocking work, named {@code name-1}, {@code name-2}, …
+   * Returns a factory of daemon threads for blocking work. The threads are named {@code name-1},
+   * {@code name-2} and so on.
    *
-   * @throws UnsupportedOperationException under virtual time, where nothing may block
+   * @throws UnsupportedOperationException if this is virtual time, under which nothing may block
    */
   ThreadFactory newThreads(String name);
 
-  /** The same for threads in a group, which the threads that they start inherit. */
+  /**
+   * Returns a factory of daemon threads for blocking work that belong to the given thread group.
+   * Threads that they start inherit the group.
+   *
+   * @throws UnsupportedOperationException if this is virtual time, under which nothing may block
+   */
   default ThreadFactory newThreads(String name, ThreadGroup group) {
     ThreadFactory named = newThreads(name);
     return task -> RealTime.daemon(group, task, named.newThread(task).getName());

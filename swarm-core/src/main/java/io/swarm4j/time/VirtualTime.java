@@ -11,11 +11,15 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Time that passes only when nothing is left to do, and then at once up to the next timer.
+ * A simulated {@link Time} for deterministic tests. The clock advances only when no task is ready
+ * to run, and then jumps directly to the next timer.
  *
- * <p>All loops run on the thread that calls {@link #runUntil}, {@link #advance} or {@link #settle},
- * in one global order that follows from the seed and the calls alone. Not thread-safe: one thread
- * owns it.
+ * <p>One task queue and one timer queue serve all loops. They run on the thread that calls {@link
+ * #runUntil}, {@link #advance} or {@link #settle}, in a global order that depends only on the seed
+ * and the calls. A test can therefore simulate long periods quickly and replay them exactly, but no
+ * task may block.
+ *
+ * <p>This class is not thread-safe, and must be used by a single thread.
  */
 public final class VirtualTime implements Time {
   private static final int MAX_STEPS_PER_INSTANT = 50_000_000;
@@ -32,12 +36,20 @@ public final class VirtualTime implements Time {
   private int mostSteps = MAX_STEPS_PER_INSTANT;
   private @Nullable VirtualLoop running;
 
-  /** Starts at 2026-01-01T00:00:00Z. */
+  /**
+   * Creates a virtual time that starts at 2026-01-01T00:00:00Z.
+   *
+   * @param seed the seed from which all random numbers are derived
+   */
   public VirtualTime(long seed) {
     this(seed, Instant.parse("2026-01-01T00:00:00Z"));
   }
 
-  /** Starts at {@code start}. */
+  /**
+   * Creates a virtual time that starts at the given instant.
+   *
+   * @param seed the seed from which all random numbers are derived
+   */
   public VirtualTime(long seed, Instant start) {
     this.seeds = Chance.seeded(seed);
     this.start = start;
@@ -53,7 +65,7 @@ public final class VirtualTime implements Time {
     return now;
   }
 
-  /** How much time has passed since the start. */
+  /** Returns the virtual time that has elapsed since the start. */
   public Duration elapsed() {
     return Duration.ofNanos(now);
   }
@@ -64,9 +76,10 @@ public final class VirtualTime implements Time {
   }
 
   /**
-   * Lets the clock of one loop go wrong: what it stamps is off by {@code skew}, timers are not.
+   * Offsets the wall clock of one loop by the given amount, to simulate a machine with a wrong
+   * clock. The loop's timers are not affected.
    *
-   * @throws IllegalArgumentException if the loop is not one of this time's
+   * @throws IllegalArgumentException if the loop was not created by this object
    */
   public void skew(Loop loop, Duration skew) {
     if (!(loop instanceof VirtualLoop mine) || mine.time() != this) {
@@ -76,16 +89,18 @@ public final class VirtualTime implements Time {
   }
 
   /**
-   * Takes a run for an endless loop, and ends it, once so many things have happened without any
-   * passing of time: 50 million unless set, which only a swarm of a million tasks comes near.
+   * Sets the maximum number of tasks that may run without the clock advancing. Beyond that number,
+   * the run is assumed to be in an endless loop and fails with an {@link IllegalStateException}.
+   * The default is 50 million, which only a swarm of a million tasks approaches.
    */
   public void limitActivity(int steps) {
     mostSteps = steps;
   }
 
   /**
-   * Has {@code observer} look after each step, a step being all that happens at one moment. It must
-   * not change anything; what it throws ends the run.
+   * Registers an observer that runs after each step. A step consists of all tasks that run at one
+   * instant of virtual time. The observer must not change any state, and an exception from it
+   * aborts the run.
    */
   public void afterEachStep(Runnable observer) {
     observers.add(observer);
@@ -102,7 +117,12 @@ public final class VirtualTime implements Time {
         "nothing may block under virtual time: " + name + " asked for a thread");
   }
 
-  /** Runs all that can run now, timers that are due included, without letting time pass. */
+  /**
+   * Runs all tasks that are ready, including timers that are due, without advancing the clock.
+   *
+   * @throws IllegalStateException if the number of tasks exceeds the limit set by {@link
+   *     #limitActivity}
+   */
   public void settle() {
     int steps = 0;
     for (Entry next = nextNow(); next != null; next = nextNow()) {
@@ -126,16 +146,16 @@ public final class VirtualTime implements Time {
     return timer == null || timer.due > now ? null : timers.remove();
   }
 
-  /** Lets {@code span} pass, running all that falls due. */
+  /** Advances the clock by the given duration, and runs all tasks and timers that become due. */
   public void advance(Duration span) {
     runUntil(() -> false, span);
   }
 
   /**
-   * Lets time pass until {@code condition} holds.
+   * Advances the clock and runs tasks until the condition is true or the limit is reached.
    *
-   * @param limit most virtual time that may pass
-   * @return whether it came to hold within the limit
+   * @param limit the maximum virtual time that may elapse
+   * @return whether the condition became true within the limit
    */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
     long end = now + limit.toNanos();
@@ -143,7 +163,8 @@ public final class VirtualTime implements Time {
     while (!condition.getAsBoolean()) {
       Entry next = timers.peek();
       if (next == null || next.due > end) {
-        now = Math.max(now, end); // a wait within a task may have gone beyond it
+        // A nested wait inside a task may already have advanced the clock beyond the limit.
+        now = Math.max(now, end);
         return condition.getAsBoolean();
       }
       step();
@@ -151,7 +172,10 @@ public final class VirtualTime implements Time {
     return true;
   }
 
-  /** Moves to the next timer and runs it with all that falls due with it. */
+  /**
+   * Advances the clock to the next timer, and runs that timer and everything else that is due at
+   * the same instant.
+   */
   private void step() {
     Entry next = timers.remove();
     if (!next.cancelled && !next.loop.closed) {

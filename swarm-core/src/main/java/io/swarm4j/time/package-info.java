@@ -1,7 +1,8 @@
 /**
- * The only source of time, threads and chance: real for production, virtual for simulation.
+ * Provides the single source of clocks, threads and random numbers for a swarm. Production code
+ * uses real time, which is the default, and simulations use virtual time.
  *
- * <p>Real time is the default. Tests need only {@link io.swarm4j.time.VirtualTime}.
+ * <p>Start with {@link io.swarm4j.time.Time}. Tests need only {@link io.swarm4j.time.VirtualTime}.
  */
 @NullMarked
 package io.swarm4j.time;

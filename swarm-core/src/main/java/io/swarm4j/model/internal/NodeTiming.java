@@ -5,7 +5,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The timeouts between a node and the leader: Docker's, or those that follow from a failover time.
+ * Defines the timeouts for heartbeats, registration and leases between a node and the leader. The
+ * timeouts either follow Docker, or are derived from the swarm's failover time.
+ *
+ * <p>The node and the leader compute their timeouts from the same settings through this interface,
+ * so that they agree on when a lease has expired. Implementations are immutable. Shorter timeouts
+ * give faster failover, but tolerate shorter pauses and network outages.
  */
 public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
 
@@ -13,50 +18,87 @@ public sealed interface NodeTiming permits DockerTiming, FailoverTiming {
     return of(spec.failover(), spec.heartbeatPeriod());
   }
 
-  /** The timing for a failover time, or for a heartbeat period if there is none. */
+  /**
+   * Returns the timeouts that are derived from the failover time, or Docker's timeouts for the
+   * heartbeat period if the failover time is null.
+   */
   static NodeTiming of(@Nullable Duration failover, Duration heartbeat) {
     return failover == null ? new DockerTiming(heartbeat) : new FailoverTiming(failover);
   }
 
-  /** Whether a node is down once its lease has expired, and hands its tasks over when it closes. */
+  /**
+   * Returns whether the swarm has a failover time. In that case, a node is marked as down as soon
+   * as its lease has expired, and a node that shuts down hands its tasks over to other nodes.
+   */
   boolean hasFailoverTime();
 
-  /** How often a node sends a heartbeat. */
+  /** Returns the interval at which a node sends heartbeats. */
   Duration heartbeat();
 
-  /** When a node repeats a heartbeat that has had no answer. */
+  /** Returns the time after which a node repeats an unanswered heartbeat. */
   Duration heartbeatRetry();
 
-  /** The heartbeats without an answer after which a node gives its connection up. */
+  /**
+   * Returns the number of unanswered heartbeats that a node tolerates before it closes its
+   * connection and reconnects.
+   *
+   * @param toldOfElections whether the node is notified when a new leader is elected
+   */
   int maxUnansweredHeartbeats(boolean toldOfElections);
 
-  /** The longest wait between two attempts to register. */
+  /** Returns the maximum delay between two attempts of a node to register with the leader. */
   Duration maxBackoff();
 
-  /** How long a node waits for the answer to a registration, after so many without one. */
+  /**
+   * Returns how long a node waits for the response to a registration.
+   *
+   * @param unanswered the number of preceding attempts that received no response
+   */
   Duration registrationTimeout(int unanswered);
 
-  /** The time in which the leader counts a node's registrations against their limit. */
+  /**
+   * Returns the time window in which the leader counts a node's registrations for rate limiting.
+   */
   Duration registrationWindow();
 
-  /** How long a node whose connection has closed may take to open another before it is down. */
+  /**
+   * Returns the time that a node has to reconnect after its connection closes, before it is marked
+   * as down.
+   */
   Duration reconnect();
 
-  /** How long a leader waits at least for the last of many nodes. */
+  /**
+   * Returns the minimum time that the leader waits for further nodes when many nodes reconnect at
+   * once, before it marks the remaining nodes as down.
+   */
   Duration minReconnectGrace();
 
-  /** How long a node runs a task with {@code StopAfter(after)} without an answer of a manager. */
+  /**
+   * Returns how long a node without contact with a manager keeps running a task that has the policy
+   * {@code StopAfter(after)}.
+   */
   Duration isolationLimit(Duration after);
 
-  /** How long a node runs a task with {@code Fence(after)} after a heartbeat that was answered. */
+  /**
+   * Returns how long after its last acknowledged heartbeat a node keeps running a task that has the
+   * policy {@code Fence(after)}.
+   */
   Duration lease(Duration after);
 
-  /** The grace period of a fenced task whose lease has expired; {@code own} is that of its spec. */
+  /**
+   * Returns the stop grace period of a fenced task whose lease has expired.
+   *
+   * @param own the stop grace period in the task's spec
+   */
   Duration stopGrace(Duration own);
 
   /**
-   * How long after the leader has last heard a node such a task has ended there: more than its
-   * {@linkplain #lease lease} and its {@linkplain #stopGrace stop grace} together.
+   * Returns how long after its last contact with a node the leader may assume that a fenced task on
+   * that node has stopped. This is longer than the task's {@linkplain #lease lease} and {@linkplain
+   * #stopGrace stop grace period} together.
+   *
+   * @param after the duration of the task's {@code Fence} policy
+   * @param ownGrace the stop grace period in the task's spec
    */
   Duration fence(Duration after, Duration ownGrace);
 }

@@ -4,14 +4,20 @@ import java.util.HexFormat;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Text of tasks and users for a terminal, which would obey the control characters in it. */
+/**
+ * Escapes text from tasks and users before it is printed, so that a terminal does not interpret the
+ * control characters in it.
+ */
 public final class Printable {
 
   private static final Pattern LINE_END = Pattern.compile("\r?\n");
 
   private Printable() {}
 
-  /** One line, with each control character as its code, such as {@code \\u001b}. */
+  /**
+   * Returns the text as a single line, with each control character replaced by its Unicode escape,
+   * such as {@code \\u001b}.
+   */
   public static String line(String text) {
     return escaped(text, false);
   }
@@ -29,7 +35,10 @@ public final class Printable {
     return shown.toString();
   }
 
-  /** The same for several lines: line ends and tabs stay. */
+  /**
+   * Returns the text with control characters replaced by their Unicode escapes, but keeps line
+   * breaks and tabs.
+   */
   public static String lines(String text) {
     return LINE_END
         .splitAsStream(text)
@@ -37,7 +46,10 @@ public final class Printable {
         .collect(Collectors.joining(System.lineSeparator()));
   }
 
-  /** Control characters, and those that change the direction of what follows. */
+  /**
+   * Returns whether the character is a control character or a format character, such as one that
+   * changes the text direction.
+   */
   private static boolean isObeyed(int each) {
     return Character.isISOControl(each) || Character.getType(each) == Character.FORMAT;
   }

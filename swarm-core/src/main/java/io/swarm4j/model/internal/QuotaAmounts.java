@@ -9,15 +9,18 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/** The arithmetic and the words of a scope's quota. */
+/** Calculates and formats the resource amounts that count against the quota of a scope. */
 public final class QuotaAmounts {
-  /** The resources that tasks hold. */
+  /** The quota resources that each task consumes. */
   public static final List<Resource> OF_TASKS =
       List.of(Resource.TASKS, Resource.CPU, Resource.MEMORY);
 
   private QuotaAmounts() {}
 
-  /** What one task counts for: its limit or its reservation, whichever is more. */
+  /**
+   * Returns the amount of a resource that one task of the service counts for. For CPU and memory,
+   * this is the larger of the task's limit and its reservation. For any other resource, it is 1.
+   */
   public static long ofTask(ServiceSpec spec, Resource resource) {
     ResourceRequirements resources = spec.task().resources();
     Resources limits = Objects.requireNonNullElse(resources.limits(), Resources.NONE);
@@ -28,7 +31,10 @@ public final class QuotaAmounts {
     };
   }
 
-  /** Amounts beyond all that a number holds are the largest one, and so over every quota. */
+  /**
+   * Adds two non-negative amounts. On overflow the result is {@link Long#MAX_VALUE}, so that the
+   * sum still exceeds the quota.
+   */
   public static long sum(long one, long other) {
     return one > Long.MAX_VALUE - other ? Long.MAX_VALUE : one + other;
   }
@@ -41,7 +47,7 @@ public final class QuotaAmounts {
     return resource.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Such as {@code 4 tasks} or {@code 1 GiB of memory}. */
+  /** Formats an amount of a resource, such as {@code 4 tasks} or {@code 1 GiB of memory}. */
   public static String text(Resource resource, long amount) {
     String plural = name(resource);
     return switch (resource) {

@@ -10,11 +10,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where one text quotes values, in time linear in the length of both.
+ * Finds the places where a text quotes sensitive values, so that they can be redacted. The search
+ * takes time linear in the lengths of the text and the values.
  *
- * <p>Only letters and digits are compared, so that escapes, quotes and the zero bytes of UTF-16
- * make no difference. A quotation is any {@value #PART} of them in a row that a value also has, or
- * a whole value of at least {@value #MIN_LENGTH} characters between word boundaries.
+ * <p>Only letters and digits are compared, so escape sequences, quotation marks and the zero bytes
+ * of UTF-16 do not prevent a match. A quotation is any run of {@value #PART} letters or digits that
+ * also occurs in a value. A complete value of at least {@value #MIN_LENGTH} characters between word
+ * boundaries is a quotation too.
  */
 final class Quotations {
 
@@ -25,25 +27,38 @@ final class Quotations {
   private static final Pattern ESCAPE =
       Pattern.compile("\\\\{1,4}(x\\p{XDigit}{2}|u\\p{XDigit}{4})|%00");
 
-  /** What ends a quotation at the latest. */
+  /**
+   * The characters that delimit a word. A match is widened up to the nearest of these characters.
+   */
   private static final String DELIMITERS = " \t\r\n\"'`";
 
-  /** What a sentence puts around a quotation. */
+  /**
+   * The punctuation that may surround a quoted value in a sentence, and that is not redacted with
+   * the value.
+   */
   private static final String PUNCTUATION = ".,:;()[]";
 
   private final String text;
   private final Letters letters;
   private final Map<Long, List<Integer>> windows = new HashMap<>();
 
-  /** Spares most windows of a large value the look-up. */
+  /**
+   * A hash filter over the keys of {@code windows}, which avoids the map lookup for most substrings
+   * of a large value.
+   */
   private final BitSet filter = new BitSet();
 
-  /** For each character of the text the name of the value that it quotes. */
+  /**
+   * For each character of the text, the name of the sensitive value that it quotes, or null if it
+   * quotes none.
+   */
   private final @Nullable String[] names;
 
   private boolean empty = true;
 
-  /** The letters and digits of a text, and where each stands in it. */
+  /**
+   * The letters and digits of a text in lower case, with the index of each in the original text.
+   */
   private record Letters(String chars, List<Integer> places) {
 
     static Letters of(String text, boolean withPlaces) {
@@ -91,7 +106,11 @@ final class Quotations {
     return (int) ((window * 0x9E3779B97F4A7C15L) >>> 48);
   }
 
-  /** Marks where the text quotes a value. */
+  /**
+   * Marks every place where the text quotes the value or a part of it.
+   *
+   * @param name the name that replaces the value in the redacted text
+   */
   void find(String name, String value) {
     String chars = Letters.of(value, false).chars();
     if (chars.length() < PART) {
@@ -109,7 +128,11 @@ final class Quotations {
     }
   }
 
-  /** Marks where the text has all of a value as words of their own. */
+  /**
+   * Marks every place where the text contains the complete value between word boundaries.
+   *
+   * @param name the name that replaces the value in the redacted text
+   */
   void findWhole(String name, String whole) {
     String value = whole.strip();
     String chars = Letters.of(value, false).chars();
@@ -158,10 +181,12 @@ final class Quotations {
   }
 
   /**
-   * The text with the name of the value in place of each quotation, which is widened to whole
-   * words, because the rest of a word is likely a part of the value as well.
+   * Returns the text with each marked quotation replaced by the name of the quoted value. A
+   * quotation is widened to whole words, because the rest of a word is probably part of the value
+   * too.
    *
-   * @param harmless characters that are no quotation, unless it has other letters too
+   * @param harmless the indexes of the characters that are safe to show. A quotation that consists
+   *     only of such characters is not replaced
    */
   String replace(BitSet harmless) {
     StringBuilder result = new StringBuilder();

@@ -20,7 +20,10 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes records and their differences as text, with the values that {@link Disclosure} shows. */
+/**
+ * Formats records, and the differences between two records, as text. Values that {@link Disclosure}
+ * does not allow are hidden, unless a method states otherwise.
+ */
 public final class RecordText {
 
   private static final ClassValue<List<RecordComponent>> COMPONENTS =
@@ -40,17 +43,23 @@ public final class RecordText {
     this.shows = shows;
   }
 
-  /** The usual text form of a record, without hidden values. */
+  /** Formats a record like its default {@code toString}, but hides sensitive values. */
   public static String of(Record value) {
     return SHOWN.components(value);
   }
 
-  /** The fields in which two records differ, with {@link Disclosure#HIDDEN} for hidden values. */
+  /**
+   * Returns the fields in which two records differ, with sensitive values replaced by {@link
+   * Disclosure#HIDDEN}.
+   */
   public static List<FieldChange> shownChanges(Record before, Record after) {
     return SHOWN.changes(before, after);
   }
 
-  /** The same with all values, for the author of a change. */
+  /**
+   * Returns the fields in which two records differ, without hiding sensitive values. The result is
+   * meant only for the author of the change.
+   */
   public static List<FieldChange> allChanges(Record before, Record after) {
     return WHOLE.changes(before, after);
   }
@@ -92,7 +101,11 @@ public final class RecordText {
     }
   }
 
-  /** Variants of a sealed type are values as a whole, and so are records of a single field. */
+  /**
+   * Returns whether two records should be compared component by component. Records of different
+   * types, such as two variants of a sealed type, and records with a single component are compared
+   * as whole values.
+   */
   private static boolean areAlike(Record one, Record other) {
     return one.getClass() == other.getClass() && fields(one).size() > 1;
   }
@@ -101,7 +114,8 @@ public final class RecordText {
     if (value == null || isPlain(value)) {
       return String.valueOf(value);
     } else if (value instanceof Record nested && !(value instanceof Payload)) {
-      // A text form of its own, such as that of a constraint, says the same more briefly.
+      // If nothing must be hidden, prefer the record's own toString, which is shorter for types
+      // such as Constraint.
       return hasHiddenText(nested, false) ? components(nested) : nested.toString();
     } else if (value instanceof Map<?, ?> map) {
       StringJoiner entries = new StringJoiner(", ", "{", "}");
@@ -119,7 +133,7 @@ public final class RecordText {
     StringJoiner text = new StringJoiner(", ", value.getClass().getSimpleName() + "[", "]");
     for (RecordComponent field : fields(value)) {
       Object each = get(value, field);
-      // The text form of a payload is its size.
+      // A payload is safe to print, because its toString shows only its size.
       text.add(field.getName() + "=" + text(each, each instanceof Payload || shows.test(field)));
     }
     return text.toString();
@@ -139,7 +153,10 @@ public final class RecordText {
     return !shown;
   }
 
-  /** Whether a value is of a type that cannot hold text. */
+  /**
+   * Returns whether the value has a type that cannot hold free text, such as a number, enum
+   * constant or id, and is therefore always safe to show.
+   */
   static boolean isPlain(Object value) {
     return value instanceof Number
         || value instanceof Boolean

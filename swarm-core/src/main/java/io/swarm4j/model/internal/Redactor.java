@@ -25,13 +25,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces hidden values, and parts of them, by their names in text that others wrote, such as the
- * error of a runtime. A secret is also found in {@linkplain Quotations parts}; any other value only
- * whole, and in those parts that are {@link LikelySecrets}. Not thread-safe.
+ * Removes sensitive values from text that Swarm4J does not control, such as the error message of a
+ * runtime. Each occurrence is replaced by the name of its value.
+ *
+ * <p>A secret is redacted even if the text contains only {@linkplain Quotations a part of it}. Any
+ * other value is redacted if it occurs in full, or if the text contains a part of it that
+ * {@linkplain LikelySecrets looks like a secret}. This class is not thread-safe.
  */
 public final class Redactor {
 
-  /** Characters of a task's error that are reported and stored. */
+  /** The maximum number of characters of a task's error message that are reported and stored. */
   public static final int MAX_ERROR_LENGTH = 4096;
 
   private static final Pattern REPLACED = Pattern.compile("\\(hidden(: [^()]*)?\\)");
@@ -45,7 +48,10 @@ public final class Redactor {
   private final List<String> shown = new ArrayList<>();
   private boolean onlySecrets;
 
-  /** For explanations: knows all hidden values of a spec. */
+  /**
+   * Returns a redactor for explanations, which hides all values of the spec that {@link Disclosure}
+   * does not allow.
+   */
   public static Redactor of(ServiceSpec spec) {
     return of(spec, Disclosure::shows);
   }
@@ -56,7 +62,10 @@ public final class Redactor {
     return redactor;
   }
 
-  /** For the values that the image of a service has; knows none yet. */
+  /**
+   * Returns a redactor for the values that a service's image defines. The redactor initially hides
+   * nothing, and the caller adds the image's values.
+   */
   public static Redactor ofImage(ServiceSpec spec) {
     Redactor redactor = new Redactor();
     redactor.onlySecrets = spec.labels().containsKey(Disclosure.TEST_LABEL);
@@ -67,7 +76,10 @@ public final class Redactor {
     return redactor;
   }
 
-  /** For the error of a task, which may also name its program and its paths. */
+  /**
+   * Returns a redactor for the error messages of a service's tasks. It hides the spec's sensitive
+   * values, but leaves the program name and paths visible.
+   */
   public static Redactor ofTaskErrors(ServiceSpec spec) {
     Redactor redactor = of(spec, Disclosure::quotes);
     ContainerSpec container = spec.task().container();
@@ -105,29 +117,39 @@ public final class Redactor {
     } else if (isShown) {
       shown.add(value.toString());
     } else {
-      // A placeholder names a value; what it stands for is hidden under its own name.
+      // A placeholder only names a value, and that value is hidden under its own name. Hide just
+      // the literal text around the placeholders.
       for (String literal : PLACEHOLDER.split(value.toString(), -1)) {
         hideValue(path, literal);
       }
     }
   }
 
-  /** The docker CLI sends a login in base 64, and a registry would quote what is in it. */
+  /**
+   * Hides the Base64-decoded form of a registry login. The docker CLI sends the login encoded, but
+   * a registry's error message would quote the decoded content.
+   */
   private void hideDecoded(String name, Payload login) {
     String text = new String(login.bytes(), UTF_8).replace('-', '+').replace('_', '/');
     try {
       hide(name, new String(Base64.getDecoder().decode(text), UTF_8));
     } catch (IllegalArgumentException notEncoded) {
-      // It is hidden as it stands.
+      // The login is not Base64, and the caller has already hidden its raw form.
     }
   }
 
-  /** Adds the content of a secret. */
+  /**
+   * Adds the content of a secret to the values that are hidden, even where a text contains only a
+   * part of it.
+   */
   public Redactor hide(String name, Payload content) {
     return hide(name, new String(content.bytes(), UTF_8));
   }
 
-  /** Adds a value that is not known to be a secret, such as that of a variable. */
+  /**
+   * Adds a value that is not known to be a secret, such as that of an environment variable. The
+   * complete value is hidden, and so are the parts of it that look like secrets.
+   */
   public Redactor hideValue(String name, String value) {
     List<String> credentials =
         LikelySecrets.isName(name) ? List.of(value) : LikelySecrets.credentials(value);
@@ -140,8 +162,12 @@ public final class Redactor {
   }
 
   /**
-   * Adds what may be secret in the arguments of an image, which are mostly its own words. One of
-   * several lines is a script, whose variables and messages are about passwords without being any.
+   * Adds the parts of an image's command line that may be secrets. Other arguments stay visible,
+   * because they are mostly the image's own ordinary words.
+   *
+   * <p>An argument with several lines is treated as a script. Only its random-looking credentials
+   * are hidden, because the variable names and messages of a script mention passwords without being
+   * passwords.
    */
   public Redactor hideArguments(String name, List<String> words) {
     for (String word : words) {
@@ -160,7 +186,10 @@ public final class Redactor {
     return this;
   }
 
-  /** Adds the words that follow options such as {@code --password}. */
+  /**
+   * Hides each argument that follows an option whose name suggests a secret, such as {@code
+   * --password}.
+   */
   private void hideOptions(String name, Collection<?> words) {
     String before = "";
     for (Object each : words) {
@@ -173,19 +202,26 @@ public final class Redactor {
     }
   }
 
-  /** In a test, a password such as {@code postgres} is no secret, but a word that causes need. */
+  /**
+   * Hides a credential. For a service in a test, only its random-looking parts are hidden, because
+   * a password such as {@code postgres} is no secret there and is needed to understand error
+   * messages.
+   */
   private void hideCredential(String name, String value) {
     (onlySecrets ? LikelySecrets.randomParts(value) : List.of(value))
         .forEach(part -> hide(name, part));
   }
 
-  /** Adds a secret. */
+  /** Adds a secret to the values that are hidden, even where a text contains only a part of it. */
   public Redactor hide(String name, String value) {
     values.add(Map.entry(name, value));
     return this;
   }
 
-  /** Adds the values of a task's variables. */
+  /**
+   * Adds the values of a task's environment variables to the values that are hidden. The names of
+   * the variables stay visible.
+   */
   public Redactor hideVariables(Map<String, String> variables) {
     variables.forEach(
         (name, value) -> {
@@ -196,20 +232,24 @@ public final class Redactor {
   }
 
   /**
-   * The same status without hidden values in its error and its reason. Of an error that is far
-   * longer than what is {@linkplain #MAX_ERROR_LENGTH stored}, only the beginning is read and kept.
+   * Returns a copy of the status with sensitive values removed from its error and its reason. A
+   * text that is far longer than the {@linkplain #MAX_ERROR_LENGTH stored maximum} is truncated
+   * before it is searched.
    */
   public TaskStatus redact(TaskStatus status) {
     return withTexts(status, text -> redact(cut(text, 16 * MAX_ERROR_LENGTH)));
   }
 
-  /** The same text with {@code (hidden: NAME)} for each value or part of one. */
+  /**
+   * Returns the text with each sensitive value, or part of one, replaced by {@code (hidden: NAME)}.
+   */
   public String redact(String original) {
     String text = Disclosure.withoutCredentials(original);
     Quotations quotations = new Quotations(text);
     Set<String> known = new HashSet<>(shown);
     for (Map.Entry<String, String> value : values) {
-      if (!known.contains(value.getValue())) { // such as a label that repeats the image
+      // Skip a value that is shown elsewhere anyway, such as a label that repeats the image name.
+      if (!known.contains(value.getValue())) {
         quotations.find(value.getKey(), value.getValue());
       }
     }
@@ -234,7 +274,10 @@ public final class Redactor {
     return quotations.replace(harmless);
   }
 
-  /** A status whose free texts have at most {@link #MAX_ERROR_LENGTH} characters. */
+  /**
+   * Returns the status with its error and the text of its reason truncated to {@link
+   * #MAX_ERROR_LENGTH} characters.
+   */
   public static TaskStatus cut(TaskStatus status) {
     TaskStatus cut = withTexts(status, text -> cut(text, MAX_ERROR_LENGTH));
     return cut.equals(status) ? status : cut;
@@ -248,7 +291,10 @@ public final class Redactor {
     return text.substring(0, Character.isLowSurrogate(text.charAt(end)) ? end - 1 : end) + CUT;
   }
 
-  /** A status in which each free text is changed. */
+  /**
+   * Returns a copy of the status with the given function applied to its error and to the free text
+   * of its reason.
+   */
   static TaskStatus withTexts(TaskStatus status, UnaryOperator<String> change) {
     Reason reason = status.reason();
     if (reason instanceof Reason.StartFailed failed) {

@@ -13,11 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of an update policy that holds releases, as labels of a service: for the docker CLI,
- * which has no other way to say it. They are translated at the entrance, and not stored as labels.
+ * Converts between service labels and the settings of an update policy that hold back a release,
+ * which are jobs, canaries and approval. The docker CLI has no other way to express these settings.
+ *
+ * <p>The labels are converted to policy fields when a request arrives, and are not stored as
+ * labels.
  */
 public final class ReleaseLabels {
-  /** What these labels begin with. */
+  /** The prefix of the labels that configure jobs, canaries and approval for a release. */
   public static final String PREFIX = "swarm4j.update.";
 
   private static final String CANARIES = "a number up to " + UpdatePolicy.ALL_CANARIES + ", or all";
@@ -28,17 +31,23 @@ public final class ReleaseLabels {
 
   private ReleaseLabels() {}
 
-  /** The names that a job before a release may have: that within the service's stack first. */
+  /**
+   * Returns the service names to try when resolving a job in {@link UpdatePolicy#before}. For a
+   * service in a stack, the name with the stack's prefix comes first.
+   */
   public static List<String> jobNames(ServiceSpec spec, String job) {
     return isOfStack(spec) ? List.of(spec.labels().get(STACK) + "_" + job, job) : List.of(job);
   }
 
-  /** Whether a service belongs to a stack, which the docker CLI deploys service by service. */
+  /**
+   * Returns whether the service belongs to a stack. The docker CLI deploys a stack one service at a
+   * time.
+   */
   public static boolean isOfStack(ServiceSpec spec) {
     return spec.labels().containsKey(STACK);
   }
 
-  /** The labels that say nothing about releases. */
+  /** Returns a copy of the labels without those that start with {@link #PREFIX}. */
   public static Map<String, String> others(Map<String, String> labels) {
     Map<String, String> others = new LinkedHashMap<>(labels);
     others.keySet().removeIf(key -> key.startsWith(PREFIX));
@@ -46,9 +55,10 @@ public final class ReleaseLabels {
   }
 
   /**
-   * A policy with what the labels say; the same if they say nothing.
+   * Returns the policy with the settings from the release labels applied, or the unchanged policy
+   * if there are no such labels.
    *
-   * @throws InvalidSpecException if one is malformed or not known
+   * @throws InvalidSpecException if a label with the prefix is unknown or malformed
    */
   public static @Nullable UpdatePolicy read(
       @Nullable UpdatePolicy policy, Map<String, String> labels) {
@@ -79,9 +89,10 @@ public final class ReleaseLabels {
   }
 
   /**
-   * Reads a number of canaries.
+   * Parses a number of canaries, which may also be {@code all}.
    *
-   * @throws IllegalArgumentException with what is accepted
+   * @throws IllegalArgumentException if the text is invalid. The message describes the accepted
+   *     values
    */
   public static int canaries(String text) {
     return text.equals("all")
@@ -90,9 +101,10 @@ public final class ReleaseLabels {
   }
 
   /**
-   * Reads a share.
+   * Parses the canaries' percentage of traffic, such as {@code 10%} or {@code 10}.
    *
-   * @throws IllegalArgumentException with what is accepted
+   * @throws IllegalArgumentException if the text is invalid. The message describes the accepted
+   *     values
    */
   public static int share(String text) {
     return upTo(100, text.endsWith("%") ? text.substring(0, text.length() - 1) : text, SHARE);
@@ -105,7 +117,7 @@ public final class ReleaseLabels {
     return Integer.parseInt(text);
   }
 
-  /** What a policy says about releases, as labels. */
+  /** Returns the labels that express the policy's settings for jobs, canaries and approval. */
   public static Map<String, String> write(UpdatePolicy policy) {
     Map<String, String> labels = new LinkedHashMap<>();
     if (!policy.before().isEmpty()) {
@@ -127,7 +139,7 @@ public final class ReleaseLabels {
     return labels;
   }
 
-  /** A time as a label has it. */
+  /** Formats a duration as a label value, such as {@code 500ms}, {@code 30s} or {@code 5m}. */
   public static String text(Duration time) {
     if (time.toMillisPart() != 0) {
       return time.toMillis() + "ms";

@@ -4,20 +4,28 @@ import io.swarm4j.model.Reason;
 import io.swarm4j.model.Task;
 import io.swarm4j.model.TaskState;
 
-/** Tells a task's own failure from the loss of its node, although both are listed as failed. */
+/**
+ * Distinguishes a task's own failure from the loss of its node. The task's state can be {@code
+ * FAILED} in both cases.
+ */
 public final class TaskEnds {
-  /** The error of a task that a node no longer has after its restart. */
+  /** The error message of a task that no longer exists on its node after the node has restarted. */
   public static final String NODE_RESTARTED = "the node was restarted, and what ran is gone";
 
   private TaskEnds() {}
 
-  /** Whether a task has failed or was rejected, and not because its node was lost. */
+  /**
+   * Returns whether the task was rejected, or failed for a reason other than the loss of its node.
+   */
   public static boolean isOwnFailure(Task task) {
     return task.state() == TaskState.REJECTED
         || (task.state() == TaskState.FAILED && !isWithItsNode(task));
   }
 
-  /** Whether its node has ended a task, or lost it, for a reason of the node's own. */
+  /**
+   * Returns whether the task was shut down or failed because of its node, for example because the
+   * node restarted or left the swarm.
+   */
   public static boolean isWithItsNode(Task task) {
     return (task.state() == TaskState.SHUTDOWN || task.state() == TaskState.FAILED)
         && task.status().reason() instanceof Reason.NodeLost;

@@ -16,9 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what stands in one pair of double braces of a {@link Template}. */
+/** Parses one action of a {@link Template}, which is the text inside a pair of double braces. */
 final class TemplateActionReader {
-  /** Functions and parentheses of one action, and arguments of each; keeps its tree small. */
+  /**
+   * The maximum number of functions and parentheses in one action, and of arguments of each
+   * function. The limit keeps the syntax tree small.
+   */
   private static final int MAX_NESTED = 100;
 
   private static final Pattern VARIABLES =
@@ -35,10 +38,12 @@ final class TemplateActionReader {
   private int nested;
 
   /**
-   * Of an action without its keyword.
+   * Creates a parser for one action.
    *
-   * @param declared the variables that there are
-   * @param dotIsRoot whether it stands in no block that gives the dot another value
+   * @param text the text of the action, without a leading keyword such as {@code if}
+   * @param declared tests whether a variable is in scope
+   * @param dotIsRoot whether {@code .} still refers to the root value, because no enclosing block
+   *     has rebound it
    */
   TemplateActionReader(String text, Predicate<String> declared, boolean dotIsRoot) {
     this.text = text;
@@ -46,7 +51,12 @@ final class TemplateActionReader {
     this.dotIsRoot = dotIsRoot;
   }
 
-  /** Throws a {@link Mistake} if it is not understood. */
+  /**
+   * Parses the action.
+   *
+   * @param source the original text of the action, for error messages
+   * @throws Mistake if the action is malformed
+   */
   Action read(String source) {
     List<String> variables = new ArrayList<>();
     Matcher names = VARIABLES.matcher(text);
@@ -139,7 +149,10 @@ final class TemplateActionReader {
     return word(word.group());
   }
 
-  /** The position after the string that begins at {@code start}; -1 if it has no end. */
+  /**
+   * Returns the index after the closing quote of the string literal that begins at {@code start},
+   * or -1 if the literal is not closed.
+   */
   static int endOfString(String text, int start) {
     char quote = text.charAt(start);
     for (int i = start + 1; i < text.length(); i++) {

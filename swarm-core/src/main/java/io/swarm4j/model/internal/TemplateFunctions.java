@@ -16,9 +16,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The functions of a {@link Template} that depend on their arguments alone, as Go has them. */
+/**
+ * Implements the template functions whose result depends only on their arguments, such as {@code
+ * eq} and {@code printf}. They follow the functions of Go templates.
+ */
 public final class TemplateFunctions {
-  /** Those that ask {@link Template.Values#call}. */
+  /**
+   * The names of the template functions that look up a value through {@link Template.Values#call}.
+   */
   public static final List<String> LOOK_UPS = List.of("secret", "config", "env");
 
   static final List<String> NAMES =
@@ -31,7 +36,12 @@ public final class TemplateFunctions {
 
   private TemplateFunctions() {}
 
-  /** Throws a {@link Mistake}, which shows no value, if the arguments do not fit. */
+  /**
+   * Applies the named template function to the arguments.
+   *
+   * @throws Mistake if the arguments have the wrong number or type. The message does not quote
+   *     their values
+   */
   public static Object apply(String name, List<Object> arguments) {
     return switch (name) {
       case "not" -> !isTrue(count(name, arguments, 1, 1).get(0));
@@ -76,7 +86,7 @@ public final class TemplateFunctions {
     return !List.of(false, 0L, "", Map.of()).contains(value);
   }
 
-  /** As it stands in the outcome. */
+  /** Formats a value as it appears in the output of a template. */
   public static String text(Object value) {
     if (value instanceof Group) {
       throw Mistake.unknown();
@@ -135,7 +145,10 @@ public final class TemplateFunctions {
     throw new Mistake("positions within the string that is sliced");
   }
 
-  /** With a blank between two values that are no strings. */
+  /**
+   * Concatenates the arguments like Go's {@code print}, which inserts a space between two adjacent
+   * values if neither is a string.
+   */
   private static String print(List<Object> arguments) {
     StringBuilder out = new StringBuilder();
     Object before = "";
@@ -157,10 +170,10 @@ public final class TemplateFunctions {
   }
 
   /**
-   * The most bytes that printf makes.
+   * Returns an upper bound for the number of bytes that a call to {@code printf} produces.
    *
-   * @param format null if it is not known
-   * @param sizes the most bytes of the format, and of each argument
+   * @param format the format string, or null if it is not known
+   * @param sizes the maximum size in bytes of the format string, followed by that of each argument
    */
   public static long longestPrintf(@Nullable String format, List<Long> sizes) {
     String verbs = format == null ? WIDEST_VERB.repeat(sizes.size()) : format;

@@ -17,7 +17,10 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Cuts the text of a {@link Template} into its parts, and continues after errors. */
+/**
+ * Parses the text of a {@link Template} into a syntax tree. The parser continues after an error, so
+ * that all errors can be reported together.
+ */
 public final class TemplateReader {
   private static final int MAX_SHOWN = 40;
   private static final int DEEPEST = 100;
@@ -28,7 +31,10 @@ public final class TemplateReader {
   private int position;
   private int depth;
 
-  /** What stands in double braces, without the dashes that trim. */
+  /**
+   * The content of one pair of double braces without its trim markers, split into the leading
+   * keyword and the rest.
+   */
   private record Tag(String source, String keyword, String rest) {
     public static Tag of(String source, String inner) {
       int end = 0;
@@ -39,7 +45,10 @@ public final class TemplateReader {
     }
   }
 
-  /** What actions can refer to. */
+  /**
+   * The variables that are visible in a template block, and whether {@code .} still refers to the
+   * root value there.
+   */
   private record Scope(@Nullable Scope outer, Set<String> variables, boolean dotIsRoot) {
     Scope inner(boolean newDot) {
       return new Scope(this, new HashSet<>(), dotIsRoot && !newDot);
@@ -56,9 +65,9 @@ public final class TemplateReader {
   }
 
   /**
-   * The parts of a text.
+   * Parses a template and returns its top-level parts.
    *
-   * @param mistakes is told each action that is not understood
+   * @param mistakes receives the source text and the error of each malformed action
    */
   public static List<Part> read(String text, BiConsumer<String, Mistake> mistakes) {
     TemplateReader reader = new TemplateReader(text, mistakes);
@@ -72,7 +81,10 @@ public final class TemplateReader {
     return parts;
   }
 
-  /** Reads up to the next {@code else} or {@code end}, and returns that; null at the text's end. */
+  /**
+   * Parses parts into the list until the next {@code else} or {@code end} tag. Returns that tag, or
+   * null at the end of the text.
+   */
   private @Nullable Tag parts(List<Part> parts, Scope scope) {
     for (Tag tag = next(parts); tag != null; tag = next(parts)) {
       if (tag.keyword().equals("else") || (tag.keyword().equals("end") && tag.rest().isEmpty())) {
@@ -114,7 +126,8 @@ public final class TemplateReader {
     Tag last = parts(block.body(), scope.inner(!tag.keyword().equals("if")));
     if (last != null && last.keyword().equals("else")) {
       Tag chained = Tag.of(last.source(), last.rest());
-      if (BLOCKS.contains(chained.keyword())) { // which ends both
+      // In an "else if" chain, the inner block's {{end}} also closes this block.
+      if (BLOCKS.contains(chained.keyword())) {
         block.otherwise().add(block(chained, scope));
         depth--;
         return block;
@@ -141,7 +154,10 @@ public final class TemplateReader {
     }
   }
 
-  /** Adds the text up to the next tag, and returns that; null if there is none. */
+  /**
+   * Adds the literal text before the next tag to the list. Returns that tag, or null if there are
+   * no more tags.
+   */
   private @Nullable Tag next(List<Part> parts) {
     int open = text.indexOf("{{", position);
     int close = open < 0 ? -1 : close(open + 2);
@@ -177,7 +193,10 @@ public final class TemplateReader {
     return text.charAt(dash) == '-' && Character.isWhitespace(text.charAt(blank));
   }
 
-  /** Where the braces close that are open; those in strings and comments do not count. */
+  /**
+   * Returns the index of the next closing double brace outside string literals and comments, or -1
+   * if there is none.
+   */
   private int close(int from) {
     int i = from;
     while (i >= 0 && i < text.length()) {

@@ -4,48 +4,63 @@ import io.swarm4j.model.Fault;
 import io.swarm4j.model.Template;
 import java.util.List;
 
-/** What a {@link Template} consists of once it is read. */
+/** The node types of the syntax tree of a parsed {@link Template}. */
 public final class TemplateTree {
   private TemplateTree() {}
 
-  /** A part of the text. */
+  /** An element of a template, which is literal text, an action or a block. */
   public sealed interface Part {}
 
   public record Text(String text) implements Part {}
 
   /**
-   * What stands in double braces.
+   * An expression in double braces, whose value is either written to the output or assigned to
+   * variables.
    *
-   * @param source as it was written
-   * @param variables those that get its value, in place of the text
-   * @param declares whether they are new
+   * @param source the original text, for error messages
+   * @param variables the variables that receive the value, or an empty list if the value is written
+   *     to the output
+   * @param declares whether the action declares the variables with {@code :=}, rather than
+   *     assigning to existing ones
    */
   public record Action(String source, List<String> variables, boolean declares, Term value)
       implements Part {}
 
-  /** What lies between {@code if}, {@code with} or {@code range} and its {@code end}. */
+  /**
+   * An {@code if}, {@code with} or {@code range} block, with its body and its {@code else} branch.
+   */
   public record Block(String keyword, Action head, List<Part> body, List<Part> otherwise)
       implements Part {}
 
-  /** What has a value: a string, a number, a truth value, the labels, or a {@link Group}. */
+  /**
+   * A template expression. It evaluates to a string, a number, a boolean, the map of labels, or a
+   * {@link Group}.
+   */
   public sealed interface Term {}
 
   public record Literal(Object value) implements Term {}
 
   /**
-   * A variable, or the dot, and the fields of it.
+   * A reference to a variable or to the current value {@code .}, optionally followed by a field
+   * path.
    *
-   * @param path such as {@code Task.Slot}; may be empty
+   * @param path the field path, such as {@code Task.Slot}, which may be empty
    */
   public record Reference(String variable, String path) implements Term {
     public static final String DOT = ".";
     public static final String ROOT = "$";
   }
 
-  /** A function; in a pipeline, what comes before it is its last argument. */
+  /**
+   * A call to a template function. In a pipeline, the result of the preceding command is the last
+   * argument.
+   */
   public record Application(String function, List<Term> arguments) implements Term {}
 
-  /** The fields that begin alike, such as those of {@code Node}; the empty path has all. */
+  /**
+   * A value that stands for all template fields under a common prefix, such as {@code Node}. The
+   * empty path is the root, which contains all fields.
+   */
   public record Group(String path) {
     public static final String LABELS = "Service.Labels";
 
@@ -55,7 +70,10 @@ public final class TemplateTree {
     }
   }
 
-  /** Why an action cannot be read or carried out; the message says what is expected of it. */
+  /**
+   * Thrown when a template action cannot be parsed or evaluated. The message describes what was
+   * expected instead.
+   */
   public static final class Mistake extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -79,7 +97,12 @@ public final class TemplateTree {
               + String.join(", ", TemplateFunctions.NAMES));
     }
 
-    /** The same for people. */
+    /**
+     * Converts this error to a validation fault.
+     *
+     * @param component the path of the field that contains the template
+     * @param source the template text that the fault quotes
+     */
     public Fault of(String component, String source) {
       return new Fault(code, component, source, String.valueOf(getMessage()));
     }

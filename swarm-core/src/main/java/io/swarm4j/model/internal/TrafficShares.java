@@ -7,22 +7,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Divides the new connections of a service between its canaries and its other tasks. */
+/**
+ * Calculates the load balancer weights that divide a service's new connections between its canaries
+ * and its other tasks.
+ */
 public final class TrafficShares {
   private static final int WHOLE = 100;
 
-  /** The most that balancers take. */
+  /** The highest weight that the load balancers accept. */
   private static final int HIGHEST_WEIGHT = 1000;
 
   private TrafficShares() {}
 
   /**
-   * The weight of each task that gets connections, in the order given.
+   * Returns the load balancer weight of each task that receives connections, in the order of the
+   * given list.
    *
-   * <p>Canaries get their share in proportion to how many of them serve, so that the first of a
-   * second set does not get the load of all. Weights are as small as an exact share allows.
+   * <p>The canaries' share is scaled by the fraction of canaries that are serving, so that the
+   * first canary to start does not receive the load that is meant for all of them. The weights are
+   * the smallest that represent the share exactly.
    *
-   * @param serving tasks of the service that could take connections
+   * @param serving the tasks of the service that are able to accept connections
    */
   public static Map<TaskId, Integer> weights(Service service, List<Task> serving) {
     List<Task> open = serving.stream().filter(task -> !service.withholdsTraffic(task)).toList();
@@ -51,7 +56,10 @@ public final class TrafficShares {
     return weights;
   }
 
-  /** The percentage of all traffic that goes to canaries; at least 1 if they get any. */
+  /**
+   * Returns the percentage of the service's traffic that goes to canaries. The result is rounded
+   * up, so it is at least 1 if they receive any traffic.
+   */
   public static int ofCanaries(Service service, List<Task> serving) {
     Map<TaskId, Integer> weights = weights(service, serving);
     int all = weights.values().stream().mapToInt(Integer::intValue).sum();
@@ -67,7 +75,10 @@ public final class TrafficShares {
     return (dividend + divisor - 1) / divisor;
   }
 
-  /** One of some parts of a total, which differ by at most one. */
+  /**
+   * Divides a total into parts that differ by at most one, and returns the size of the part with
+   * the given index.
+   */
   private static int part(int total, int index, int parts) {
     return total / parts + (index < total % parts ? 1 : 0);
   }

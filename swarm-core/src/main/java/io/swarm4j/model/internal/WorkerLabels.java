@@ -2,18 +2,29 @@ package io.swarm4j.model.internal;
 
 import io.swarm4j.model.ServiceSpec;
 
-/** The labels of a service that nodes declare. */
+/**
+ * Defines the labels of worker services, which nodes declare in code instead of creating them
+ * through the API.
+ */
 public final class WorkerLabels {
-  /** Marks such a service, and has its kind. */
+  /** The label that marks a service as a declared worker. Its value is the kind of worker. */
   public static final String KIND = "swarm4j.worker";
 
-  /** The version of the application that declares it, if that has one. */
+  /**
+   * The label that holds the version of the application that declares the worker, if the
+   * application has a version.
+   */
   public static final String VERSION = KIND + ".version";
 
-  /** The fingerprint of the declaration in force. */
+  /**
+   * The label that holds the fingerprint of the worker declaration that the service currently uses.
+   */
   public static final String DECLARATION = KIND + ".declaration";
 
-  /** The fingerprints of the last declarations, oldest first, with commas between them. */
+  /**
+   * The label that holds the comma-separated fingerprints of the worker's most recent declarations,
+   * oldest first.
+   */
   public static final String SEEN = KIND + ".seen";
 
   private WorkerLabels() {}

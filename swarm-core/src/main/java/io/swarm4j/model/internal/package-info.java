@@ -1,4 +1,10 @@
-/** Which values of a swarm may be shown. Not part of the API. */
+/**
+ * Contains the implementation behind the model types: redaction of sensitive values, parsing of
+ * templates, node timeouts and internal labels. This package is not part of the public API.
+ *
+ * <p>Start with {@link io.swarm4j.model.internal.Disclosure} for redaction, and with {@link
+ * io.swarm4j.model.internal.NodeTiming} for timeouts.
+ */
 @NullMarked
 package io.swarm4j.model.internal;
 

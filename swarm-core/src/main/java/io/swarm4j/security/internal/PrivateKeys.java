@@ -18,8 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads private keys in PKCS #8, and in the traditional forms of OpenSSL: PKCS #1 for RSA and SEC 1
- * for elliptic curves. No message has a part of a key.
+ * Parses private keys in PKCS #8 format and in OpenSSL's traditional formats, which are PKCS #1 for
+ * RSA and SEC 1 for elliptic curves. Error messages never contain key material.
  */
 public final class PrivateKeys {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z]+ )?PRIVATE KEY-----");
@@ -28,7 +28,7 @@ public final class PrivateKeys {
   private static final int OCTET_STRING = 0x04;
   private static final int SEQUENCE = 0x30;
 
-  /** The tag of the curve in SEC 1. */
+  /** The DER tag of the element that names the curve in a SEC 1 key. */
   private static final int PARAMETERS = 0xa0;
 
   private static final byte[] VERSION = HexFormat.of().parseHex("020100");
@@ -39,9 +39,9 @@ public final class PrivateKeys {
   private PrivateKeys() {}
 
   /**
-   * The first private key in a PEM text.
+   * Parses the first private key in a PEM text.
    *
-   * @throws SwarmException if there is none, or it is encrypted or damaged
+   * @throws SwarmException if the text contains no key, or the key is encrypted or malformed
    */
   public static PrivateKey parse(String pem) {
     Matcher begin = BEGIN.matcher(pem);
@@ -72,22 +72,22 @@ public final class PrivateKeys {
   }
 
   /**
-   * A key from its PKCS #8 form.
+   * Decodes a private key from its PKCS #8 encoding.
    *
-   * @throws SwarmException if it is damaged
+   * @throws SwarmException if the key is malformed, or its algorithm or curve is not supported
    */
   public static PrivateKey read(byte[] pkcs8) {
     for (String algorithm : ALGORITHMS) {
       try {
         return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
       } catch (GeneralSecurityException another) {
-        // It may be a key of the next algorithm.
+        // The key does not use this algorithm, so try the next one.
       }
     }
     throw unreadable("it is damaged, or its algorithm or curve is unknown");
   }
 
-  /** Whether two keys are the halves of one pair. */
+  /** Returns whether the private key and the public key belong to the same key pair. */
   public static boolean arePair(PrivateKey key, PublicKey publicKey) {
     if (key instanceof RSAKey one && publicKey instanceof RSAKey other) {
       return one.getModulus().equals(other.getModulus());
@@ -106,7 +106,10 @@ public final class PrivateKeys {
     }
   }
 
-  /** The standard name of the algorithm with which a key signs. */
+  /**
+   * Returns the standard name of the signature algorithm to use with the key, such as {@code
+   * SHA256withECDSA}.
+   */
   public static String signatureAlgorithm(PrivateKey key) {
     return switch (key.getAlgorithm()) {
       case "EC" -> "SHA256withECDSA";
@@ -127,7 +130,7 @@ public final class PrivateKeys {
     return content(content(sec1, SEQUENCE), PARAMETERS);
   }
 
-  /** The content of the first element with a tag, among DER elements that follow each other. */
+  /** Returns the content of the first element with the given tag in a sequence of DER elements. */
   private static byte[] content(byte[] elements, int wanted) {
     ByteBuffer der = ByteBuffer.wrap(elements);
     while (true) {
@@ -146,7 +149,10 @@ public final class PrivateKeys {
     }
   }
 
-  /** A DER element of less than 64 KiB. */
+  /**
+   * Encodes a DER element whose content is the concatenation of the parts. The content must be
+   * smaller than 64 KiB.
+   */
   private static byte[] element(int tag, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {

@@ -4,15 +4,24 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds counts and sizes such as {@code 1.000}, which much of the world reads as a thousand. */
+/**
+ * Detects ambiguous counts and sizes such as {@code 1.000}, which means one thousand in many
+ * locales.
+ */
 public final class AmbiguousNumbers {
-  /** Fractions of gigabytes are common, and thousands of them are not. */
+  /**
+   * Matches a number whose dot could be a thousands separator. Gigabytes are excluded, because
+   * fractions of a gigabyte are common and thousands of gigabytes are not.
+   */
   private static final Pattern GROUPED =
       Pattern.compile("(?i)([1-9][0-9]{0,2})\\.([0-9]{3})( ?[km]?i?b?)");
 
   private AmbiguousNumbers() {}
 
-  /** The same count or size with its dot read as a separator of thousands, if it can be. */
+  /**
+   * Returns the count or size that the text denotes if its dot is a thousands separator, such as
+   * {@code 1000m} for {@code 1.000m}. Returns an empty optional if the text is not ambiguous.
+   */
   public static Optional<String> otherReading(String text) {
     Matcher parts = GROUPED.matcher(text);
     return parts.matches()

@@ -14,30 +14,33 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decodes a text file, however an editor or a shell has saved it: UTF-8, UTF-16 or UTF-32, with or
- * without a byte order mark, and with any line ending.
+ * Reads text files in any form that an editor or shell may have saved. It accepts UTF-8, UTF-16 and
+ * UTF-32, with or without a byte order mark, and with any line endings.
  *
- * <p>Bytes that are not valid in the encoding, such as Latin-1 in a comment, do not fail the
- * decoding. They become an unpaired surrogate, which valid text never has, and a parser calls
- * {@link #requireValid} for the parts that it uses. No message quotes the content of a file.
+ * <p>Invalid bytes, such as Latin-1 characters in a comment, do not make decoding fail. They are
+ * decoded to an unpaired surrogate, which never occurs in valid text. A parser then calls {@link
+ * #requireValid} on the parts that it actually uses. Error messages never quote the content of a
+ * file.
  */
 public final class TextFile {
-  /** The largest file that is read, in bytes. */
+  /** The maximum size of a file that can be read, in bytes. */
   public static final int MAX_BYTES = 4 << 20;
 
   private static final char INVALID = 0xdc80;
   private static final char BYTE_ORDER_MARK = 0xfeff;
   private static final char DOS_END_OF_FILE = 0x1a;
 
-  /** No-break and zero-width spaces, which come along when text is copied from a page. */
+  /**
+   * No-break and zero-width spaces, which are often included when text is copied from a web page.
+   */
   private static final String INVISIBLE = "\u0085\u00a0\u2007\u202f\u200b\u2060\ufeff";
 
   private TextFile() {}
 
   /**
-   * Reads and {@linkplain #decode decodes} a file.
+   * Reads a file and {@linkplain #decode decodes} its content.
    *
-   * @throws IOException if it cannot be read, is too large, or is not text
+   * @throws IOException if the file cannot be read, is too large, or is not text
    */
   public static String read(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -52,9 +55,11 @@ public final class TextFile {
   }
 
   /**
-   * The text, without byte order marks, and with {@code \n} for each line ending.
+   * Decodes the content of a text file. Byte order marks are removed, and all line endings are
+   * converted to {@code \n}.
    *
-   * @throws IllegalArgumentException if it has NUL characters; the message names the line
+   * @throws IllegalArgumentException if the text contains NUL characters. The message names the
+   *     line
    */
   public static String decode(byte[] bytes) {
     CharsetDecoder decoder = charset(bytes).newDecoder();
@@ -77,7 +82,10 @@ public final class TextFile {
     return text;
   }
 
-  /** The encoding by byte order mark, or by the zeros of a first character that is ASCII. */
+  /**
+   * Detects the encoding from the byte order mark. Without a mark, it uses the zero bytes of the
+   * first character, which is assumed to be ASCII.
+   */
   private static Charset charset(byte[] bytes) {
     int first = 0;
     for (int i = 0; i < 4; i++) {
@@ -95,7 +103,10 @@ public final class TextFile {
     return StandardCharsets.UTF_8;
   }
 
-  /** Any line may begin with a byte order mark, because files are concatenated. */
+  /**
+   * Normalizes line endings, and removes byte order marks and a final DOS end-of-file character. A
+   * mark may appear at the start of any line, because files are sometimes concatenated.
+   */
   private static String normalize(String text) {
     String lines = text.replace("\r\n", "\n").replace('\r', '\n');
     StringBuilder out = new StringBuilder(lines.length());
@@ -112,11 +123,12 @@ public final class TextFile {
   }
 
   /**
-   * Refuses a part of a decoded text that had invalid bytes.
+   * Checks that a part of a decoded text contained no invalid bytes.
    *
-   * @param line the number of the line in which the part begins
-   * @return the part
-   * @throws IllegalArgumentException with the number of the line that had them
+   * @param line the number of the line on which the part begins
+   * @return the given part
+   * @throws IllegalArgumentException if the part contained invalid bytes. The message names the
+   *     line
    */
   public static String requireValid(String part, int line) {
     for (int i = part.indexOf(INVALID); i >= 0; i = part.indexOf(INVALID, i + 1)) {
@@ -132,12 +144,12 @@ public final class TextFile {
     return 1 + (int) text.chars().limit(index).filter(c -> c == '\n').count();
   }
 
-  /** Whether a character is white space or one of the spaces that cannot be seen. */
+  /** Returns whether the character is white space, including no-break and zero-width spaces. */
   public static boolean isBlank(int c) {
     return Character.isWhitespace(c) || INVISIBLE.indexOf(c) >= 0;
   }
 
-  /** The text without {@linkplain #isBlank blanks} at its ends. */
+  /** Returns the text without leading and trailing {@linkplain #isBlank white space}. */
   public static String strip(String text) {
     int begin = 0;
     int end = text.length();
@@ -151,11 +163,13 @@ public final class TextFile {
   }
 
   /**
-   * The value in a part of a line: without blanks around it, without a comment, which is a {@code
-   * #} at the start or after a blank, and without single or double quotes. Nothing is escaped.
+   * Parses a single value from a part of a line. Surrounding white space, enclosing single or
+   * double quotes, and a trailing comment are removed. A comment begins with {@code #} at the start
+   * of the part or after white space. There are no escape sequences.
    *
-   * @param line the number of the line, for messages
-   * @throws IllegalArgumentException if the quotes do not pair, or the value is not valid text
+   * @param line the number of the line, for error messages
+   * @throws IllegalArgumentException if the quotes are unbalanced, or the value contains invalid
+   *     bytes
    */
   public static String value(String part, int line) {
     List<String> words = split(part, line, false);
@@ -166,7 +180,10 @@ public final class TextFile {
     return words.isEmpty() ? "" : words.get(0);
   }
 
-  /** The {@linkplain #value values} in a part of a line, where blanks separate them. */
+  /**
+   * Splits a part of a line into values that are separated by white space. Quotes and comments are
+   * handled as in {@link #value}.
+   */
   public static List<String> words(String part, int line) {
     return split(part, line, true);
   }
@@ -203,9 +220,9 @@ public final class TextFile {
   }
 
   /**
-   * Reads a file that holds one token or key, besides blanks, comments and quotes.
+   * Reads a file that contains a single token or key, ignoring white space, comments and quotes.
    *
-   * @throws IOException if it cannot be read, or holds anything else
+   * @throws IOException if the file cannot be read, or does not contain exactly one value
    */
   public static String token(Path file) throws IOException {
     List<String> words = new ArrayList<>();
@@ -227,10 +244,10 @@ public final class TextFile {
   }
 
   /**
-   * Reads a file in PEM, as ASCII without blanks around its lines. Other characters, which can only
-   * stand between its blocks, become question marks.
+   * Reads a PEM file as ASCII, and strips the white space around each line. Non-ASCII characters,
+   * which are legal only between PEM blocks, are replaced by question marks.
    *
-   * @throws IOException if it cannot be read or is not text
+   * @throws IOException if the file cannot be read or is not text
    */
   public static byte[] pem(Path file) throws IOException {
     StringBuilder pem = new StringBuilder();

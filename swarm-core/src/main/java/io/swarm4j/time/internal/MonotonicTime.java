@@ -6,13 +6,20 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A reading of one process's monotonic clock, for deadlines and for measuring durations. It is
- * never stored, and never compared with a reading of another process.
+ * An immutable reading of this process's monotonic clock, for deadlines and for measuring
+ * durations.
  *
- * @param nanos as from {@link Loop#nanoTime}; only differences count
+ * <p>Unlike an {@link Instant}, a reading is unaffected by adjustments of the wall clock. It is
+ * meaningless outside this process, so it must never be stored or compared with a reading from
+ * another process.
+ *
+ * @param nanos the value of {@link Loop#nanoTime}. Only differences between values are meaningful
  */
 public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
-  /** Keeps differences of readings within a {@code long}. */
+  /**
+   * The longest span that can be added to a reading, which keeps the difference between two
+   * readings within a {@code long}.
+   */
   private static final Duration MAX_SPAN = Duration.ofDays(36_500);
 
   public static MonotonicTime now(Loop loop) {
@@ -23,7 +30,10 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
     return new MonotonicTime(time.nanoTime());
   }
 
-  /** The reading {@code span} later; a span of more than a century counts as a century. */
+  /**
+   * Returns the reading that is the given span later than this one. A span of more than a century
+   * is capped at a century.
+   */
   public MonotonicTime plus(Duration span) {
     Duration bounded = span.abs().compareTo(MAX_SPAN) <= 0 ? span.abs() : MAX_SPAN;
     return new MonotonicTime(nanos + (span.isNegative() ? -1 : 1) * bounded.toNanos());
@@ -33,7 +43,10 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
     return plus(span.negated());
   }
 
-  /** The time from this reading to {@code later}; negative if that is earlier. */
+  /**
+   * Returns the duration from this reading to the given one, which is negative if the given reading
+   * is earlier.
+   */
   public Duration until(MonotonicTime later) {
     return Duration.ofNanos(later.nanos - nanos);
   }
@@ -46,17 +59,25 @@ public record MonotonicTime(long nanos) implements Comparable<MonotonicTime> {
     return compareTo(other) > 0;
   }
 
-  /** What a wall clock that shows {@code time} at this reading showed at the reading zero. */
+  /**
+   * Returns the origin of a wall clock, which is the time that it showed when the monotonic clock
+   * was at zero.
+   *
+   * @param time the time that the wall clock shows at this reading
+   */
   public Instant originOf(Instant time) {
     return time.minusNanos(nanos);
   }
 
-  /** What a wall clock with that {@linkplain #originOf origin} shows at this reading. */
+  /**
+   * Returns the time that a wall clock shows at this reading, given the {@linkplain #originOf
+   * origin} of that clock.
+   */
   public Instant since(Instant origin) {
     return origin.plusNanos(nanos);
   }
 
-  /** The later of the two. */
+  /** Returns the later of this reading and the given one. */
   public MonotonicTime max(MonotonicTime other) {
     return isBefore(other) ? other : this;
   }

@@ -13,12 +13,14 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
 /**
- * An external command with a deadline for each exchange. The deadline also holds while the command
- * does not read its input, or it or a child keeps its output open: the calling thread never blocks
- * on a pipe. Not thread-safe, except for {@link #close}.
+ * Runs an external command with a timeout for each exchange of input and output.
+ *
+ * <p>The calling thread never blocks on a pipe. The timeout therefore applies even if the command
+ * does not read its input, or if the command or one of its children keeps the output open. This
+ * class is not thread-safe, except for {@link #close}.
  */
 public final class Subprocess implements AutoCloseable {
-  /** What an empty pipe takes without blocking. */
+  /** The number of bytes that can be written to an empty pipe without blocking. */
   private static final int PIPE_BYTES = 4096;
 
   private static final int MAX_OUTPUT_BYTES = 256 << 20;
@@ -29,9 +31,9 @@ public final class Subprocess implements AutoCloseable {
   private final String name;
 
   /**
-   * How a command ended.
+   * The result of a command that has exited.
    *
-   * @param output what it wrote until then
+   * @param output the standard output that the command wrote before it exited
    */
   public record Result(int exitCode, String output) {}
 
@@ -43,13 +45,16 @@ public final class Subprocess implements AutoCloseable {
   /**
    * Starts a command.
    *
-   * @throws IOException if it does not exist, or may not be run
+   * @throws IOException if the program does not exist or cannot be executed
    */
   public static Subprocess start(ProcessBuilder command) throws IOException {
     return new Subprocess(command.start(), "'" + String.join(" ", command.command()) + "'");
   }
 
-  /** Starts a command, and runs it as {@link #finish} does. */
+  /**
+   * Starts a command, writes the input to it, and waits for it to exit. The command is killed if it
+   * exceeds the timeout.
+   */
   public static Result run(ProcessBuilder command, String input, Duration timeout)
       throws IOException {
     try (Subprocess started = start(command)) {
@@ -58,10 +63,10 @@ public final class Subprocess implements AutoCloseable {
   }
 
   /**
-   * Gives the command all its input, and waits for its end. Children that outlive it are not waited
-   * for.
+   * Writes the input to the command, closes its standard input, and waits for it to exit. This
+   * method does not wait for child processes that outlive the command.
    *
-   * @throws InterruptedIOException if the time is up, or the thread is interrupted
+   * @throws InterruptedIOException if the timeout expires or the thread is interrupted
    */
   public Result finish(String input, Duration timeout) throws IOException {
     write(input, true);
@@ -70,12 +75,13 @@ public final class Subprocess implements AutoCloseable {
   }
 
   /**
-   * Writes a request to an interactive command, which has read all earlier ones.
+   * Sends a request to an interactive command and waits for the response. The command must have
+   * read all earlier requests.
    *
-   * @param end the text whose line ends the answer
-   * @return what the command wrote, including that line
-   * @throws InterruptedIOException if the time is up, or the thread is interrupted
-   * @throws IOException if the command ends before it has answered
+   * @param end a marker that appears in the last line of the response
+   * @return the command's output, including the line with the marker
+   * @throws InterruptedIOException if the timeout expires or the thread is interrupted
+   * @throws IOException if the command exits before it has responded
    */
   public String ask(String request, String end, Duration timeout) throws IOException {
     write(request, false);
@@ -91,7 +97,7 @@ public final class Subprocess implements AutoCloseable {
     return at >= 0 && text.indexOf('\n', at) >= 0;
   }
 
-  /** Whether the command still runs. */
+  /** Returns whether the command is still running. */
   public boolean isAlive() {
     return process.isAlive();
   }
@@ -113,11 +119,15 @@ public final class Subprocess implements AutoCloseable {
       in.write(bytes);
       in.flush();
     } catch (IOException endedEarly) {
-      // its exit code and its output say more
+      // The command has exited early. Its exit code and output explain the failure better than this
+      // exception.
     }
   }
 
-  /** Reads until the output is complete, or the command has ended. */
+  /**
+   * Polls the command's output until the predicate considers it complete or the command has exited,
+   * and returns that output.
+   */
   private String read(Predicate<ByteArrayOutputStream> complete, Duration timeout)
       throws IOException {
     long begun = System.nanoTime();
@@ -150,12 +160,14 @@ public final class Subprocess implements AutoCloseable {
     return timeout.toMillisPart() == 0 ? timeout.toSeconds() + " s" : timeout.toMillis() + " ms";
   }
 
-  /** Kills the command and its descendants, if it still runs. */
+  /** Kills the command and its descendants if the command is still running. */
   @Override
   public void close() {
     if (process.isAlive()) {
       List<ProcessHandle> descendants = process.descendants().toList();
-      process.toHandle().destroyForcibly(); // Process.destroyForcibly waits for a blocked writer
+      // Use the handle, because Process.destroyForcibly would wait for a thread that is blocked
+      // writing to the command.
+      process.toHandle().destroyForcibly();
       descendants.forEach(ProcessHandle::destroyForcibly);
     }
   }

@@ -15,24 +15,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A manager's loop whose wall clock is that of the swarm: the median of the managers' clocks. So
- * all stamps in the state come from one clock, whoever leads, and a minority of wrong clocks moves
- * neither them nor a schedule.
+ * Wraps a manager's loop so that its wall clock shows the swarm's time, which is the median of all
+ * managers' clocks.
  *
- * <p>The leader gets the managers' readings with their heartbeats, and answers with the median.
- * Between readings every clock is continued on the monotonic one. A manager whose own clock is near
- * the swarm's uses its own. Thread-safe.
+ * <p>All timestamps in the state thus come from one logical clock, whichever manager leads. A
+ * minority of wrong clocks can shift neither timestamps nor job schedules.
+ *
+ * <p>The leader receives each manager's clock reading with its heartbeat, and replies with the
+ * median. This class keeps the latest reading of each remote clock, and extrapolates it with the
+ * local monotonic clock. Readings are delayed in transit, so the agreement is only accurate to
+ * about a second. A manager whose own clock is that close to the swarm's time uses its own clock.
+ *
+ * <p>This class is thread-safe.
  */
 public final class SwarmClock implements Loop {
   private static final Logger LOG = LoggerFactory.getLogger(SwarmClock.class);
 
-  /** Clocks that differ by less count as the same; a reading takes time to arrive. */
+  /**
+   * The maximum difference at which two clocks are considered equal. It allows for the time that a
+   * reading takes to arrive.
+   */
   private static final Duration TOLERANCE = Duration.ofSeconds(1);
 
-  /** A late message looks like a clock that was set back, but not for this long. */
+  /**
+   * How long a remote clock must appear to be behind before it is assumed to have been set back. A
+   * delayed message looks the same, but only for a shorter time.
+   */
   private static final Duration SETBACK_DELAY = Duration.ofSeconds(10);
 
-  /** A first reading that is behind by less may have waited for its connection. */
+  /**
+   * The maximum lag at which the first reading of a remote clock is attributed to a slow connection
+   * setup, rather than to a wrong clock.
+   */
   private static final Duration MAX_DELAY = Duration.ofSeconds(30);
 
   private final Loop own;
@@ -40,15 +54,24 @@ public final class SwarmClock implements Loop {
   private @Nullable RemoteClock leader;
   private boolean warned;
 
-  /** The swarm's time when the monotonic clock showed zero; null if the own clock counts. */
+  /**
+   * The swarm's time at the moment when the local monotonic clock was at zero, or null if this
+   * manager uses its own wall clock.
+   */
   private volatile @Nullable Instant origin;
 
-  /** Until it is told of others, it shows the time of {@code own}. */
+  /**
+   * Creates a clock that shows the time of the given loop until it receives readings from other
+   * managers.
+   */
   public SwarmClock(Loop own) {
     this.own = own;
   }
 
-  /** The same loop with the clock of its machine. */
+  /**
+   * Returns the underlying loop, which uses the machine's own clock, if the given loop is a {@code
+   * SwarmClock}. Otherwise returns the given loop.
+   */
   public static Loop unwrap(Loop loop) {
     return loop instanceof SwarmClock clock ? clock.own : loop;
   }
@@ -65,9 +88,11 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Takes the reading of a manager's clock; on the leader.
+   * Records a reading of one manager's clock, and recomputes the swarm's time as the median. This
+   * method is called on the leader.
    *
-   * @param all the managers of the swarm
+   * @param manager the key that identifies the manager
+   * @param all the keys of all current managers
    */
   public synchronized void vote(Object manager, Instant reading, Set<?> all) {
     managers.put(manager, read(managers.get(manager), reading));
@@ -76,12 +101,17 @@ public final class SwarmClock implements Loop {
     managers.values().forEach(clock -> votes.add(clock.origin()));
     RemoteClock before = leader;
     while (before != null && votes.size() < all.size()) {
-      votes.add(before.origin()); // for a manager that has not been heard yet
+      // The previous swarm time stands in for each manager that has not reported yet.
+      votes.add(before.origin());
     }
     agree(all.size() < 2 || votes.isEmpty() ? null : median(votes, before));
   }
 
-  /** Of two in the middle, the one that was the swarm's so far; else nothing shall be early. */
+  /**
+   * Returns the median of the clocks. Of two middle values, the later is chosen only if it alone
+   * matches the previous swarm time. Otherwise the earlier is chosen, so that nothing scheduled
+   * happens too early.
+   */
   private static Instant median(List<Instant> votes, @Nullable RemoteClock before) {
     Collections.sort(votes);
     Instant earlier = votes.get((votes.size() - 1) / 2);
@@ -91,7 +121,10 @@ public final class SwarmClock implements Loop {
     return keepsLater ? later : earlier;
   }
 
-  /** Takes the swarm's time as the leader has told it. */
+  /**
+   * Records the swarm's time as reported by the leader, and adopts it unless this manager is itself
+   * collecting readings as the leader.
+   */
   public synchronized void follow(Instant reading) {
     RemoteClock told = read(leader, reading);
     leader = told;
@@ -100,7 +133,10 @@ public final class SwarmClock implements Loop {
     }
   }
 
-  /** This manager no longer leads. */
+  /**
+   * Discards the collected readings of the managers' clocks. This method is called when this
+   * manager stops being the leader.
+   */
   public synchronized void forgetVotes() {
     managers.clear();
   }
@@ -145,10 +181,11 @@ public final class SwarmClock implements Loop {
   }
 
   /**
-   * Another machine's wall clock.
+   * An estimate of another machine's wall clock.
    *
-   * @param origin what it showed when this process's monotonic clock showed zero
-   * @param behindSince since when its readings are earlier than that suggests
+   * @param origin the time that the remote clock showed when the local monotonic clock was at zero
+   * @param behindSince the time since which the remote readings have been earlier than this
+   *     estimate, or null if they agree with it
    */
   private record RemoteClock(Instant origin, @Nullable MonotonicTime behindSince) {}
 

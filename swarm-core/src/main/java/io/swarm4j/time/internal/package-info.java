@@ -1,4 +1,8 @@
-/** Waiting in real time for what lies outside the JVM. Not API. */
+/**
+ * Contains internal support for time: monotonic deadlines, the clock that the managers share, and
+ * external commands with timeouts. This package is not part of the public API. Start with {@link
+ * io.swarm4j.time.internal.MonotonicTime}.
+ */
 @NullMarked
 package io.swarm4j.time.internal;
 

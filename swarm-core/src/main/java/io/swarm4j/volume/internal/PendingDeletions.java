@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data that nodes still have to delete, as reserved records of the default scope. All states
- * here are whole.
+ * Tracks the volume data that nodes have yet to delete. Each pending deletion is stored as a
+ * reserved record in the default scope. All methods require the state of the whole swarm, not a
+ * view that is confined to one scope.
  */
 public final class PendingDeletions {
   private static final String KIND = StoredRecord.RESERVED + "deletion.";
@@ -24,42 +25,52 @@ public final class PendingDeletions {
   private PendingDeletions() {}
 
   /**
-   * Orders a node to delete a volume, unless it has left the swarm.
+   * Records that a node must delete the data of a volume. No deletion is recorded if the node has
+   * left the swarm.
    *
-   * @param volume empty for all of the scope
+   * @param volume the name of the volume, or an empty string for all volumes of the scope
    */
   public static void add(Transaction tx, NodeId node, String scope, String volume) {
-    FeatureGate.finishUpgrade(tx); // older nodes would never confirm it
+    FeatureGate.finishUpgrade(tx); // Nodes of an older version would never confirm the deletion.
     if (tx.node(node) != null) {
       String name = name(idOf(tx, scope), volume);
       tx.put(StoredRecord.of(Scope.DEFAULT, KIND + node, name, Payload.of(name)));
     }
   }
 
-  /** Those of a node. */
+  /** Returns the records of the deletions that the given node has yet to perform. */
   public static List<StoredRecord> of(State state, NodeId node) {
     return state.records(KIND + node);
   }
 
-  /** The node that a record is for; null if it is no deletion. */
+  /**
+   * Returns the node that must perform the deletion in the given record, or null if the record is
+   * not a pending deletion.
+   */
   public static @Nullable NodeId node(StoredRecord record) {
     return record.kind().startsWith(KIND)
         ? NodeId.parse(record.kind().substring(KIND.length()))
         : null;
   }
 
-  /** The scope that a deletion is for; null for the default scope. */
+  /** Returns the id of the scope whose data is to be deleted, or null for the default scope. */
   public static @Nullable ScopeId scope(StoredRecord deletion) {
     String id = deletion.name().substring(0, deletion.name().indexOf('/'));
     return id.isEmpty() ? null : ScopeId.parse(id);
   }
 
-  /** The volume that a deletion is for; empty for all of its scope. */
+  /**
+   * Returns the name of the volume to delete, or an empty string if all volumes of the scope are to
+   * be deleted.
+   */
   public static String volume(StoredRecord deletion) {
     return deletion.name().substring(deletion.name().indexOf('/') + 1);
   }
 
-  /** Whether a task that has not begun mounts a volume whose former data its node still has. */
+  /**
+   * Returns whether a newly assigned task must wait because its node has yet to delete the old data
+   * of a volume that the task mounts.
+   */
   public static boolean blocks(State state, Task task) {
     if (task.state() != TaskState.ASSIGNED
         || !task.isDesiredAlive()

@@ -16,17 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Lists the volumes of a swarm and the tasks that use them, and releases volumes. */
 public final class VolumeCatalog {
-  /** The first feature level that stores volumes. */
+  /** The first feature level at which the swarm stores volumes. */
   public static final int LEVEL = 3;
 
   private VolumeCatalog() {}
 
-  /** Whether the swarm has reached the level at which it stores volumes. */
+  /** Returns whether the swarm has reached the feature level at which it stores volumes. */
   public static boolean isStored(State state) {
     return state.cluster().featureLevel() >= LEVEL;
   }
 
-  /** All volumes; below level 3, those that the swarm will store once it reaches that level. */
+  /**
+   * Returns all volumes. Below feature level 3, where volumes are not stored, they are derived from
+   * the existing tasks in the same way as they will be on upgrade.
+   */
   public static List<Volume> all(View view) {
     if (isStored(view)) {
       return view.volumes();
@@ -39,10 +42,10 @@ public final class VolumeCatalog {
   }
 
   /**
-   * The volume that {@code name} or {@code name@node} means; null if there is none. Names are
-   * case-sensitive, as in Docker.
+   * Returns the volume that {@code name} or {@code name@node} refers to, or null if there is none.
+   * Names are case-sensitive, as in Docker.
    *
-   * @throws ConflictException if several nodes have one of that name
+   * @throws ConflictException if several volumes match the name
    */
   public static @Nullable Volume named(List<Volume> all, String name) {
     List<Volume> named = all.stream().filter(each -> hasName(each, name)).toList();
@@ -63,12 +66,15 @@ public final class VolumeCatalog {
     return named.isEmpty() ? null : named.get(0);
   }
 
-  /** Whether a volume has this name, with or without its node. */
+  /**
+   * Returns whether the given name is the volume's plain name or its qualified name, {@code
+   * name@node}.
+   */
   public static boolean hasName(Volume volume, String name) {
     return volume.name().equals(name) || volume.qualifiedName().equals(name);
   }
 
-  /** The names of the local volumes that a task mounts, with placeholders filled in. */
+  /** Returns the names of the local volumes that a task mounts, with placeholders expanded. */
   public static List<String> names(State state, Task task) {
     Node node = task.nodeId() == null ? null : state.node(task.nodeId());
     return VolumeName.of(task.serviceId(), state.specOf(task), task.slot()).stream()
@@ -76,7 +82,10 @@ public final class VolumeCatalog {
         .toList();
   }
 
-  /** The tasks that have a volume now; not those that were given up with their node. */
+  /**
+   * Returns the tasks that currently use a volume. Tasks that the swarm has already shut down on a
+   * node that is down are excluded.
+   */
   public static List<Task> users(State state, Volume volume) {
     Node home = state.node(volume.home());
     if (home == null) {
@@ -92,9 +101,11 @@ public final class VolumeCatalog {
   }
 
   /**
-   * Forgets a volume, so that its slots start afresh on any node.
+   * Deletes the record of a volume, so that the slots that used it can start on any node with an
+   * empty volume. The data on the node is not deleted.
    *
-   * @throws ConflictException if a task has it, or volumes are not stored yet
+   * @throws ConflictException if a task uses the volume, or the swarm's feature level is too low to
+   *     store volumes
    */
   public static void release(Transaction tx, Volume volume) {
     requireUnused(tx, volume);
@@ -110,9 +121,9 @@ public final class VolumeCatalog {
   }
 
   /**
-   * Refuses a volume that a task has.
+   * Checks that no task uses the volume.
    *
-   * @throws ConflictException naming the tasks
+   * @throws ConflictException if the volume is in use. The message names the tasks
    */
   public static void requireUnused(State state, Volume volume) {
     List<String> users =

@@ -19,17 +19,25 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes which volume holds the data of which slot. A slot has one claim per source. */
+/**
+ * Reads and updates volume claims, which record the volume that holds the data of each slot. A slot
+ * has one claim for each volume name that it mounts.
+ */
 public final class VolumeClaims {
   private static final SlotKey FIRST = new SlotKey.Numbered(1);
   private static final SlotKey FIRST_OF_JOB = new SlotKey.Numbered(0);
 
-  /** A job can have any number of slots; later ones get no claim on a volume that exists. */
+  /**
+   * The slot number from which the slots of a job no longer add claims to an existing volume. A job
+   * can have any number of slots, so its claims must be bounded.
+   */
   private static final int MAX_OF_JOB = 1_000;
 
   private VolumeClaims() {}
 
-  /** The volume on which a slot has a claim. */
+  /**
+   * Returns the volume that the slot has claimed under the given name, or null if there is none.
+   */
   static @Nullable Volume own(State state, VolumeName name) {
     return inScope(state, name).volumesClaimed(name.source(), name.slot()).stream()
         .filter(volume -> claim(volume, name) != null)
@@ -42,7 +50,10 @@ public final class VolumeClaims {
     return service == null ? state : state.in(service.scope());
   }
 
-  /** The claim of a slot on a volume. */
+  /**
+   * Returns the claim that the given slot and volume name have on the volume, or null if there is
+   * none.
+   */
   static @Nullable Claim claim(Volume volume, VolumeName name) {
     String source = name.source();
     for (Claim claim : volume.claims()) {
@@ -56,9 +67,12 @@ public final class VolumeClaims {
   }
 
   /**
-   * The volume that a slot without a claim shares with another service: that of the slot with the
-   * same number. The first slot of a job counts as 1, and so do all of a job that requires its
-   * data.
+   * Returns the volume of another service that a slot without its own claim should share, or null
+   * if there is none. This is the volume that the other service's slot with the same number has
+   * claimed.
+   *
+   * <p>Slot 0 of a job is treated like slot 1 of a service. If a job requires its data, all its
+   * slots are treated like slot 1.
    */
   static @Nullable Volume shared(State state, VolumeName name, boolean required) {
     if (!(name.slot() instanceof SlotKey.Numbered slot)) {
@@ -83,8 +97,8 @@ public final class VolumeClaims {
   }
 
   /**
-   * Makes a task's node the home of its volumes that have none, so that tasks which share them and
-   * are placed next follow it.
+   * Records the node of a newly assigned task as the location of each of its volumes that has no
+   * location yet. Tasks that share these volumes and are scheduled later then go to the same node.
    */
   public static void assigned(Transaction tx, Task task) {
     if (VolumeCatalog.isStored(tx)) {
@@ -92,7 +106,7 @@ public final class VolumeClaims {
     }
   }
 
-  /** Whether a task may have written to its volumes. */
+  /** Returns whether the task has started, and may therefore have written to its volumes. */
   public static boolean hasStarted(Task task) {
     return switch (task.state()) {
       case STARTING, RUNNING, COMPLETE -> true;
@@ -106,8 +120,11 @@ public final class VolumeClaims {
   }
 
   /**
-   * A slot has its data where its newest task works. If none does, it is where one has just been
-   * seen to start, unless that is a late report of a task that was replaced.
+   * Moves the claims of a slot to the node of its newest running task. If no task is running, the
+   * claims move to the node of {@code seen}, unless a newer task of the slot has started, which
+   * makes {@code seen} a late report.
+   *
+   * @param seen a task of the slot that has just been reported as started, or null
    */
   public static void follow(Transaction tx, ServiceId service, SlotKey slot, @Nullable Task seen) {
     List<Task> tasks = tx.tasksIn(service, slot);
@@ -128,7 +145,10 @@ public final class VolumeClaims {
     }
   }
 
-  /** Gives each slot the home that its tasks show. */
+  /**
+   * Creates the claims of all slots from the nodes on which their tasks have run. This is used when
+   * a swarm reaches the feature level that stores volumes.
+   */
   public static void adopt(Transaction tx) {
     for (Service service : tx.services()) {
       if (VolumeHomes.isEverKept(service)) {
@@ -144,8 +164,9 @@ public final class VolumeClaims {
   }
 
   /**
-   * Forgets the volumes of a removed node, except those that a slot may still miss: its next task
-   * says that it has started without them. The slots of global services went with the node.
+   * Deletes the volumes of a removed node, except those that a numbered slot still claims. These
+   * are kept so that the slot's next task can report that it started without its data. The claims
+   * of global services are dropped, because their slots disappear with the node.
    */
   public static void nodeRemoved(Transaction tx, NodeId node) {
     for (Volume volume : tx.volumes()) {
@@ -160,19 +181,33 @@ public final class VolumeClaims {
     }
   }
 
-  /** What is known of a task whose volumes are recorded. */
+  /**
+   * The event that causes the volumes of a task to be recorded. It determines whether an existing
+   * claim on another node is moved.
+   */
   private enum Occasion {
-    /** It has a node, and may never start there: data on another node stays the slot's. */
+    /**
+     * The task was assigned to a node, but may never start there. A claim on another node is kept.
+     */
     ASSIGNED,
-    /** It has started: the slot's data is on its node from now on. */
+    /** The task has started. The slot's claims move to the task's node. */
     STARTED,
-    /** It works on after a newer task of its slot has ended: the claim returns to its node. */
+    /**
+     * The task is still running after a newer task of its slot has finished. The slot's claims
+     * return to the task's node.
+     */
     RESUMED,
-    /** It ran before volumes were stored: it counts for a slot that has no claim yet. */
+    /**
+     * The task ran before the swarm began to store volumes. It creates a claim only if its slot has
+     * none yet.
+     */
     ADOPTED
   }
 
-  /** Records that the volumes of a task are on its node. */
+  /**
+   * Records that the task's volumes are on the task's node, except for volumes that no later task
+   * can reuse.
+   */
   private static void record(Transaction tx, Task task, Occasion occasion) {
     Node node = task.nodeId() == null ? null : tx.node(task.nodeId());
     if (node == null) {
@@ -225,7 +260,10 @@ public final class VolumeClaims {
     tx.put(here.withClaims(claims));
   }
 
-  /** A volume without claims stays, because its node still has the data, unless that is gone. */
+  /**
+   * Replaces the claims of a volume. A volume without claims stays recorded because its node still
+   * has the data, unless that node has been removed.
+   */
   private static void keep(Transaction tx, Volume volume, List<Claim> claims) {
     if (claims.isEmpty() && tx.node(volume.home()) == null) {
       tx.delete(volume.id());

@@ -19,21 +19,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the node that has the data of a slot. The stored {@link Volume volumes} say so; below
- * feature level 3, which has none, the slot's tasks do.
+ * Finds the home of a slot, which is the node that has the data of its local volumes. The home is
+ * read from the stored {@link Volume volumes}. Below feature level 3, where volumes are not stored,
+ * it is derived from the slot's tasks.
  */
 public final class VolumeHomes {
   private VolumeHomes() {}
 
-  /** Whether any spec of a service that tasks may still have keeps data on their node. */
+  /**
+   * Returns whether the current spec or any retained earlier spec of the service mounts a named
+   * local volume.
+   */
   public static boolean isEverKept(Service service) {
     return isKept(service.spec())
         || service.history().stream().anyMatch(revision -> isKept(revision.spec()));
   }
 
-  /** Whether tasks of a service keep data on their node. */
+  /**
+   * Returns whether the spec mounts a named local volume, so that its tasks keep data on their
+   * node.
+   */
   public static boolean isKept(ServiceSpec spec) {
-    for (Mount mount : spec.task().container().mounts()) { // asked for each new task
+    // This runs for every new task, so it uses a plain loop.
+    for (Mount mount : spec.task().container().mounts()) {
       if (mount.isLocalData()) {
         return true;
       }
@@ -51,13 +59,20 @@ public final class VolumeHomes {
         == MovePolicy.LocalData.REQUIRES;
   }
 
-  /** The policy is that of the current spec: to change it replaces no task. */
+  /**
+   * Returns whether the task must run on the node that has its data. The policy is read from the
+   * service's current spec rather than the task's, because changing the policy does not replace
+   * tasks.
+   */
   static boolean isRequired(State state, Task task) {
     Service service = state.service(task.serviceId());
     return service != null && isRequired(state, service.id(), service.spec());
   }
 
-  /** The node that has the data of a slot; null if there is none, or it is gone. */
+  /**
+   * Returns the node that has the data of a slot, or null if the slot has no data or that node has
+   * been removed.
+   */
   public static @Nullable NodeId home(State state, ServiceId service, SlotKey slot) {
     Service found = state.service(service);
     return found == null
@@ -65,13 +80,18 @@ public final class VolumeHomes {
         : home(state, service, found.spec(), slot, isRequired(state, service, found.spec()));
   }
 
-  /** The same for the volumes that a task mounts. */
+  /**
+   * Returns the node that has the data of the volumes that a task mounts, or null if there is no
+   * data or that node has been removed.
+   */
   public static @Nullable NodeId home(State state, Task task) {
     return home(state, task.serviceId(), state.specOf(task), task.slot(), isRequired(state, task));
   }
 
   /**
-   * Where volumes are on several nodes, the slot's own come first, then the order of the mounts.
+   * Returns the node that has the data of a slot, or null if there is none. If the volumes are on
+   * several nodes, the slot's own volumes take precedence over shared ones, and earlier mounts over
+   * later ones.
    */
   private static @Nullable NodeId home(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot, boolean required) {
@@ -103,7 +123,10 @@ public final class VolumeHomes {
         && (task.status().container() != null || task.state().isAfter(TaskState.STARTING));
   }
 
-  /** The home of a slot if its next task may run nowhere else. */
+  /**
+   * Returns the node to which the slot's next task is pinned because the service requires its local
+   * data, or null if the task may run on any node.
+   */
   public static @Nullable NodeId onlyHome(
       State state, ServiceId service, ServiceSpec spec, SlotKey slot) {
     return isKept(spec) && isRequired(state, service, spec)
@@ -111,12 +134,18 @@ public final class VolumeHomes {
         : null;
   }
 
-  /** The same for a task that exists. */
+  /**
+   * Returns the node to which the task is pinned because its service requires its local data, or
+   * null if the task may run on any node.
+   */
   public static @Nullable NodeId onlyHome(State state, Task task) {
     return isKept(state.specOf(task)) && isRequired(state, task) ? home(state, task) : null;
   }
 
-  /** What keeps a task on a node, such as {@code volume data of db.1 is on node w1}. */
+  /**
+   * Returns a message that explains why a task is tied to a node, such as {@code volume data of
+   * db.1 is on node w1}.
+   */
   public static String text(State state, Task task, String hostname) {
     return "volume "
         + String.join(", ", VolumeCatalog.names(state, task))
@@ -126,7 +155,10 @@ public final class VolumeHomes {
         + hostname;
   }
 
-  /** That a task has started on another node than its slot's data was on; empty if it has not. */
+  /**
+   * Returns a message if the task started on a node other than the one that has its slot's data, or
+   * an empty string otherwise.
+   */
   public static String awayFromData(State state, Task task) {
     List<String> left = new ArrayList<>();
     for (VolumeName name : VolumeName.of(task.serviceId(), state.specOf(task), task.slot())) {
@@ -139,7 +171,10 @@ public final class VolumeHomes {
     return left.isEmpty() ? "" : "it started without its data: " + String.join(", ", left);
   }
 
-  /** Where the data of a claim that has moved is, such as {@code volume data stayed on node w1}. */
+  /**
+   * Returns a message that says where the data of a moved claim remains, such as {@code volume data
+   * stayed on node w1}.
+   */
   public static String leftBehind(Volume.Claim claim) {
     return "volume " + claim.source() + " stayed on node " + claim.formerHome();
   }

@@ -13,14 +13,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a local volume that a slot mounts, with its placeholders filled in as the node does.
- * Those for secrets and configs stay as they are, so that their content is never stored.
+ * The name of a local volume that a slot mounts. Placeholders in the name are expanded as the node
+ * would expand them. Placeholders for secrets and configs are left unexpanded, so that their
+ * content is never stored.
  *
- * @param written the source of the mount
+ * @param written the source of the mount as written in the spec
  */
 record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String written) {
 
-  /** Those of all mounts of a slot. */
+  /** Returns the distinct names of all named local volumes that the slot mounts. */
   static List<VolumeName> of(ServiceId service, ServiceSpec spec, SlotKey slot) {
     return spec.task().container().mounts().stream()
         .filter(Mount::isLocalData)
@@ -30,22 +31,31 @@ record VolumeName(ServiceId service, ServiceSpec spec, SlotKey slot, String writ
         .toList();
   }
 
-  /** What all tasks of the slot ask for, on whichever node. */
+  /**
+   * Returns the name that all tasks of the slot have in common, in which placeholders for the task
+   * and the node are left unexpanded.
+   */
   String source() {
     return new Values(null, null).expand(written);
   }
 
-  /** Whether the slot's next task mounts the same volume; not if the name has the task's id. */
+  /**
+   * Returns whether the slot's next task mounts the same volume, which is not the case if the name
+   * contains the task's id or name.
+   */
   boolean outlivesTask() {
     return !source().contains("{{.Task.");
   }
 
-  /** The name for a task on its node. */
+  /** Returns the volume name with its placeholders expanded for the given task and node. */
   String forTask(Task task, @Nullable Node node) {
     return new Values(task, node).expand(written);
   }
 
-  /** What is not known stays a placeholder. */
+  /**
+   * Supplies the values for the placeholders in a volume name. A placeholder whose value is not
+   * known expands to itself.
+   */
   private final class Values implements Template.Values {
     private final @Nullable Task task;
     private final @Nullable Node node;
