@@ -756,7 +756,7 @@ public final class Swarm implements AutoCloseable {
    *     Swarm.builder()
    *         .name("orders")
    *         .managers(3)
-   *         .node(new NodeOptions("edge", NodeRole.WORKER, Map.of("zone", "north")))
+   *         .node(new NodeOptions("edge", Node.NodeRole.WORKER, Map.of("zone", "north")))
    *         .dataDirectory(Path.of("data"))
    *         .image("web", task -> task.awaitStop())
    *         .start()) {

@@ -19,8 +19,10 @@ import org.springframework.core.annotation.AliasFor;
  * <pre>
  * &#64;SpringSwarmTest(properties = "swarm4j.workers=2")
  * class NodesTest {
+ *   &#64;org.springframework.beans.factory.annotation.Autowired Swarm swarm;
+ *
  *   &#64;Test
- *   void hasThreeNodes(&#64;Autowired Swarm swarm) {
+ *   void hasThreeNodes() {
  *     assertThat(swarm.nodes().list()).hasSize(3);
  *   }
  * }

@@ -24,8 +24,7 @@ import java.util.function.BooleanSupplier;
  * JvmImage greeter =
  *     task -> {
  *       String greeting = task.env("GREETING").orElse("hello") + " from " + task.name();
- *       task.serve(
- *           8080, socket -> socket.getOutputStream().write(greeting.getBytes(StandardCharsets.UTF_8)));
+ *       task.serve(8080, socket -> new PrintStream(socket.getOutputStream()).println(greeting));
  *       task.out().println("listening");
  *       task.awaitStop();
  *     };
