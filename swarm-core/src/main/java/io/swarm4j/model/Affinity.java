@@ -19,7 +19,9 @@ import java.util.Set;
  * @param weight the weight of a preferred rule, from 1 to 100, or 0 for a required rule
  */
 public record Affinity(Kind kind, String service, String attribute, int weight) {
+  /** The highest weight that a preferred placement rule can have. */
   static final int MAX_WEIGHT = 100;
+
   private static final String BY = "by";
 
   /** Whether an affinity rule attracts or repels tasks. */
@@ -50,6 +52,14 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
     checkRule(check, attribute, weight).orThrow();
   }
 
+  /**
+   * Validates the attribute and the weight of an affinity rule or topology limit.
+   *
+   * @param check the check that collects the faults
+   * @param attribute the name of a node attribute
+   * @param weight the weight of the rule, from 0 to 100
+   * @return the given check
+   */
   static Check checkRule(Check check, String attribute, int weight) {
     return check
         .that(isAttribute(attribute), "attribute", attribute, NodeAttribute.ACCEPTED)
@@ -126,7 +136,10 @@ public record Affinity(Kind kind, String service, String attribute, int weight) 
         kind, rule.word(), rule.option(BY, NodeAttribute.NODE), rule.number(RuleText.WEIGHT, 0));
   }
 
-  /** {@return whether the scheduler must satisfy this rule, rather than only prefer to} */
+  /**
+   * {@return whether the scheduler must satisfy this rule, as opposed to treating it as a
+   * preference}
+   */
   public boolean isRequired() {
     return weight == 0;
   }

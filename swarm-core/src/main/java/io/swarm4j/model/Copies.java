@@ -13,13 +13,22 @@ import org.jspecify.annotations.Nullable;
 final class Copies {
   private Copies() {}
 
+  /**
+   * {@return an immutable copy of the list}
+   *
+   * @param <T> the type of the elements
+   * @param list the list to copy, or null for an empty list
+   */
   static <T> List<T> list(@Nullable List<T> list) {
     return list == null ? List.of() : List.copyOf(list);
   }
 
   /**
-   * Returns an immutable copy of the map, sorted by key. {@code Map.copyOf} is not used because its
-   * iteration order differs between JVM runs.
+   * {@return an immutable copy of the map, sorted by key} {@code Map.copyOf} is not used because
+   * its iteration order differs between JVM runs.
+   *
+   * @param <V> the type of the values
+   * @param map the map to copy, or null for an empty map
    */
   static <V> Map<String, V> map(@Nullable Map<String, V> map) {
     return map == null || map.isEmpty()
@@ -27,6 +36,13 @@ final class Copies {
         : Collections.unmodifiableMap(new TreeMap<>(map));
   }
 
+  /**
+   * {@return the value, or the fallback if the value is null}
+   *
+   * @param <T> the type of the value
+   * @param value the value that the caller supplied, or null
+   * @param fallback the default value
+   */
   static <T> T or(@Nullable T value, T fallback) {
     return value == null ? fallback : value;
   }

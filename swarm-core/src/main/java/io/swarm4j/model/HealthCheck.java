@@ -66,6 +66,17 @@ public record HealthCheck(
     checkTimes(check, interval, timeout, retries, startPeriod, startInterval).orThrow();
   }
 
+  /**
+   * Validates the timing of a health check. Each duration must be null, zero, or at least 1 ms.
+   *
+   * @param check the check that collects the faults
+   * @param interval the time between two probes
+   * @param timeout the time after which a probe counts as failed
+   * @param retries the number of consecutive failures that make a task unhealthy
+   * @param startPeriod the time after the task's start during which failures are not counted
+   * @param startInterval the time between two probes during the start period
+   * @return the given check
+   */
   static Check checkTimes(
       Check check,
       @Nullable Duration interval,

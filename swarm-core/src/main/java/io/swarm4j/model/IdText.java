@@ -18,6 +18,12 @@ final class IdText {
 
   private IdText() {}
 
+  /**
+   * {@return the 25-character text form of an id}
+   *
+   * @param hi the upper 64 bits of the id
+   * @param lo the lower 64 bits of the id
+   */
   static String format(long hi, long lo) {
     long[] limbs = {hi >>> LIMB, hi & LOWER, lo >>> LIMB, lo & LOWER};
     byte[] text = new byte[Id.TEXT_LENGTH];
@@ -37,6 +43,16 @@ final class IdText {
     return new String(text, StandardCharsets.ISO_8859_1);
   }
 
+  /**
+   * Parses the 25-character text form of an id.
+   *
+   * @param <T> the type of the id
+   * @param type the name of that type, for the error message
+   * @param text the text to parse
+   * @param constructor creates the id from its upper and lower 64 bits
+   * @return the parsed id
+   * @throws InvalidSpecException if the text is not a valid id
+   */
   static <T> T parse(String type, String text, BiFunction<Long, Long, T> constructor) {
     long[] found = limbs(text);
     Check.of(type)

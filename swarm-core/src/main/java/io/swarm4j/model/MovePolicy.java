@@ -144,6 +144,13 @@ public record MovePolicy(
       return new Allowance(percent, true);
     }
 
+    /**
+     * Parses the label value for an allowance.
+     *
+     * @param text a number of tasks such as {@code 2}, or a percentage such as {@code 25%}
+     * @return the parsed allowance
+     * @throws IllegalArgumentException if the text is malformed or out of range
+     */
     static Allowance parse(String text) {
       boolean percent = text.endsWith("%");
       int count = Integer.parseInt(percent ? text.substring(0, text.length() - 1).strip() : text);

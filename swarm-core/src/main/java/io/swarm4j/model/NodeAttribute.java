@@ -15,6 +15,7 @@ public final class NodeAttribute {
   /** The name of the attribute that identifies each individual node. */
   static final String NODE = "node.id";
 
+  /** The list of valid attribute names that error messages show. */
   static final String ACCEPTED =
       "node.id, node.hostname, node.ip, node.role, node.platform.os, node.platform.arch,"
           + " node.labels.<key> or engine.labels.<key>";

@@ -89,8 +89,11 @@ public final class NodeLabels {
   }
 
   /**
-   * Returns the resources that remain for tasks after applying the node's reservation and
-   * overcommit labels. A label with an invalid value is ignored.
+   * {@return the resources that remain for tasks after applying the node's reservation and
+   * overcommit labels} A label with an invalid value is ignored.
+   *
+   * @param total the resources that the node has reported
+   * @param labels the labels of the node
    */
   static Resources capacity(Resources total, Map<String, String> labels) {
     String cpus = labels.get(RESERVED_CPUS);

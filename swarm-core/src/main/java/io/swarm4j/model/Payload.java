@@ -28,7 +28,7 @@ public record Payload(byte[] bytes) {
     return new Payload(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
   }
 
-  /** Returns a copy of the content. */
+  /** {@return a copy of the content} */
   @Override
   public byte[] bytes() {
     return bytes.clone();

@@ -16,6 +16,9 @@ final class PlacementConflicts {
   /**
    * Records a fault for each required {@code apart} rule that contradicts a required {@code near}
    * rule for the same service.
+   *
+   * @param check the check that collects the faults
+   * @param affinities the affinity rules of one placement
    */
   static void find(Check check, List<Affinity> affinities) {
     Map<List<String>, Affinity> nears = new HashMap<>();
@@ -55,6 +58,11 @@ final class PlacementConflicts {
   /**
    * Records a fault for each required rule about the service's own tasks that its mode or replica
    * count makes impossible to satisfy.
+   *
+   * @param check the check that collects the faults
+   * @param service the name of the service
+   * @param mode the mode of the service
+   * @param placement the placement rules of the service
    */
   static void find(Check check, String service, ServiceMode mode, Placement placement) {
     if (!placement.hasRules()) {

@@ -11,6 +11,7 @@ import java.util.Set;
  * key=value} options, as in {@code db by=node.labels.zone weight=50}.
  */
 final class RuleText {
+  /** The name of the option that makes a placement rule a weighted preference. */
   static final String WEIGHT = "weight";
 
   private final String type;
@@ -28,8 +29,10 @@ final class RuleText {
    * Splits the text of a rule into its subject and its options.
    *
    * @param type the path that faults report
+   * @param text the text of one rule
    * @param known the names of the permitted options
    * @param example a valid rule to show in the error message
+   * @return the parsed rule
    * @throws InvalidSpecException if the subject is missing, or an option is unknown or repeated
    */
   static RuleText parse(String type, String text, Set<String> known, String example) {
@@ -55,8 +58,10 @@ final class RuleText {
   }
 
   /**
-   * Returns the subject, and checks that it is a single word. Several words indicate that the user
-   * forgot the comma between two rules.
+   * {@return the subject of the rule, which must be a single word}
+   *
+   * @throws InvalidSpecException if the subject has several words, which suggests a missing comma
+   *     between two rules
    */
   String word() {
     if (subject.contains(" ")) {
@@ -65,14 +70,28 @@ final class RuleText {
     return subject;
   }
 
+  /** {@return the text of the rule without its options} */
   String subject() {
     return subject;
   }
 
+  /**
+   * {@return the value of an option of the rule}
+   *
+   * @param key the name of the option
+   * @param otherwise the value to return if the rule does not have the option
+   */
   String option(String key, String otherwise) {
     return options.getOrDefault(key, otherwise);
   }
 
+  /**
+   * {@return the value of a numeric option of the rule}
+   *
+   * @param key the name of the option
+   * @param otherwise the value to return if the rule does not have the option
+   * @throws InvalidSpecException if the value is not a non-negative integer
+   */
   int number(String key, int otherwise) {
     String value = options.get(key);
     if (value == null) {
@@ -89,8 +108,12 @@ final class RuleText {
   }
 
   /**
-   * Formats an option as {@code key=value} with a leading space, or returns an empty string if the
-   * option has its default value.
+   * Formats an option of a placement rule.
+   *
+   * @param key the name of the option
+   * @param value the value of the option
+   * @param standard the default value of the option
+   * @return {@code key=value} with a leading space, or an empty string if the value is the default
    */
   static String option(String key, Object value, Object standard) {
     return value.equals(standard) ? "" : " " + key + "=" + value;

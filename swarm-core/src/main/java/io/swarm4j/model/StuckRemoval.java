@@ -17,7 +17,11 @@ import org.jspecify.annotations.Nullable;
 public record StuckRemoval(
     @Nullable TaskId task, String name, String detail, int attempts, Instant since) {
 
-  /** Returns a one-line summary of the failed removals, or an empty string if there are none. */
+  /**
+   * {@return a one-line summary of the failed removals, or an empty string if there are none}
+   *
+   * @param all the failed removals of one node
+   */
   static String summary(List<StuckRemoval> all) {
     if (all.isEmpty()) {
       return "";

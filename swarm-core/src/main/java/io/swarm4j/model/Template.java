@@ -21,14 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A text with placeholders that are expanded for each task. The syntax is that of Go templates, as
- * in Docker.
- *
- * <pre>{@code
- * {{.Service.Name}}
- * {{index .Service.Labels "team"}}
- * {{secret "password"}}
- * {{if eq .Task.Slot "1"}}primary{{else}}replica{{end}}
- * }</pre>
+ * in Docker. Examples are {@code {{.Service.Name}}}, {@code {{index .Service.Labels "team"}}},
+ * {@code {{secret "password"}}} and {@code {{if eq .Task.Slot "1"}}primary{{else}}replica{{end}}}.
  *
  * <p>Conditions, loops, variables and pipelines are supported, but named templates are not. A
  * hyphen directly inside the braces trims the adjacent white space. Instances are immutable. See
@@ -164,6 +158,12 @@ public final class Template {
       return work > mostWork || output > mostOutput;
     }
 
+    /**
+     * Charges work and output to this budget, and throws a {@link Mistake} if that exhausts it.
+     *
+     * @param moreWork the additional work, in characters
+     * @param moreOutput the additional output, in characters
+     */
     void spend(long moreWork, long moreOutput) {
       work += moreWork;
       output += moreOutput;

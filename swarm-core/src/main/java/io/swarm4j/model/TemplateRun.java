@@ -57,9 +57,13 @@ final class TemplateRun {
   }
 
   /**
-   * Evaluates the parts of a template and returns the expanded text.
+   * Evaluates a parsed template.
    *
+   * @param parts the top-level parts of the template
+   * @param values the source of the placeholders' values
+   * @param budget the budget that the evaluation consumes
    * @param mistakes receives the source text and the error of each action that cannot be evaluated
+   * @return the expanded text
    */
   static String of(
       List<Part> parts,

@@ -98,7 +98,10 @@ public record TopologyLimit(String attribute, int maxSkew, int maxReplicas, int 
         rule.number(RuleText.WEIGHT, 0));
   }
 
-  /** {@return whether the scheduler must satisfy this limit, rather than only prefer to} */
+  /**
+   * {@return whether the scheduler must satisfy this limit, as opposed to treating it as a
+   * preference}
+   */
   public boolean isRequired() {
     return weight == 0;
   }
