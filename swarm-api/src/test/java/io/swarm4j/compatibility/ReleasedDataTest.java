@@ -178,7 +178,8 @@ class ReleasedDataTest {
             view ->
                 view.tasks().stream()
                         .filter(task -> task.serviceId().equals(service.id()))
-                        .filter(task -> task.state() == TaskState.RUNNING)
+                        .filter(task -> task.desiredState() == TaskState.RUNNING)
+.filter(task -> task.state() == TaskState.RUNNING)
                         .count()
                     == 3,
             LIMIT);
