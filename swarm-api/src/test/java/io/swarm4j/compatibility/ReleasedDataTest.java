@@ -179,7 +179,7 @@ class ReleasedDataTest {
                 view.tasks().stream()
                         .filter(task -> task.serviceId().equals(service.id()))
                         .filter(task -> task.desiredState() == TaskState.RUNNING)
-.filter(task -> task.state() == TaskState.RUNNING)
+                        .filter(task -> task.state() == TaskState.RUNNING)
                         .count()
                     == 3,
             LIMIT);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -335,13 +336,10 @@ public record ServiceSpec(
    * @param secret the reference that specifies the secret, its file and its change policy
    */
   public ServiceSpec withSecret(SecretReference secret) {
-    String path = secret.file().pathIn(FileTarget.SECRETS);
-    List<SecretReference> secrets = new ArrayList<>(task.container().secrets());
-    secrets.replaceAll(old -> old.file().pathIn(FileTarget.SECRETS).equals(path) ? secret : old);
-    if (!secrets.contains(secret)) {
-      secrets.add(secret);
-    }
-    return withContainer(task.container().withSecrets(secrets));
+    ContainerSpec container = task.container();
+    return withContainer(
+        container.withSecrets(
+            put(container.secrets(), secret, each -> each.file().pathIn(FileTarget.SECRETS))));
   }
 
   /**
@@ -445,6 +443,145 @@ public record ServiceSpec(
    */
   public ServiceSpec withPriority(int priority) {
     return withPlacement(task.placement().withPriority(priority));
+  }
+
+  /**
+   * Returns a copy of this spec with a label added to the service, or with a new value for it.
+   *
+   * @param key the name of the label
+   * @param value the value of the label
+   * @return the changed spec
+   * @since 0.5.0
+   */
+  public ServiceSpec withLabel(String key, String value) {
+    Map<String, String> changed = new LinkedHashMap<>(labels);
+    changed.put(key, value);
+    return withLabels(changed);
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks mount a named volume. Each node creates the volume when
+   * a task first needs it there.
+   *
+   * @param volume the name of the volume
+   * @param target the absolute path inside the task; an earlier mount at this path is replaced
+   * @return the changed spec
+   * @throws InvalidSpecException if the target is empty
+   * @since 0.5.0
+   */
+  public ServiceSpec withVolume(String volume, String target) {
+    return withMount(Mount.volume(volume, target));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks have one more mount, such as {@link Mount#bind}.
+   *
+   * @param mount the mount; it replaces an earlier mount with the same target
+   * @return the changed spec
+   * @since 0.5.0
+   */
+  public ServiceSpec withMount(Mount mount) {
+    ContainerSpec container = task.container();
+    return withContainer(container.withMounts(put(container.mounts(), mount, Mount::target)));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks can read a config, in a file that has the config's
+   * name.
+   *
+   * @param config the name of the config
+   * @return the changed spec
+   * @throws InvalidSpecException if the name is empty
+   * @since 0.5.0
+   */
+  public ServiceSpec withConfig(String config) {
+    return withConfig(ConfigReference.of(config));
+  }
+
+  /**
+   * Returns a copy of this spec whose tasks can read a config, in the file that the reference
+   * names.
+   *
+   * @param config the reference; it replaces an earlier config in the same file
+   * @return the changed spec
+   * @since 0.5.0
+   */
+  public ServiceSpec withConfig(ConfigReference config) {
+    ContainerSpec container = task.container();
+    return withContainer(
+        container.withConfigs(put(container.configs(), config, each -> each.file().pathIn("/"))));
+  }
+
+  /**
+   * Returns a copy of this spec with a limit on the memory of each task. By default there is no
+   * limit. The runtime enforces the limit, and the scheduler ignores it; see {@link
+   * #withReservation}.
+   *
+   * @param bytes the limit in bytes, at least 4 MiB, or 0 to remove the limit
+   * @return the changed spec
+   * @throws InvalidSpecException if the limit is negative or below 4 MiB
+   * @since 0.5.0
+   */
+  public ServiceSpec withMemoryLimit(long bytes) {
+    Resources limits = limits();
+    return withResources(
+        new Resources(limits.nanoCpus(), bytes, limits.generic()), task.resources().reservations());
+  }
+
+  /**
+   * Returns a copy of this spec with a limit on the processor time of each task. By default there
+   * is no limit. The runtime enforces the limit, and the scheduler ignores it; see {@link
+   * #withReservation}.
+   *
+   * @param cpus the limit as a number of processors, such as 0.5, or 0 to remove the limit
+   * @return the changed spec
+   * @throws InvalidSpecException if the limit is negative or below 0.001
+   * @since 0.5.0
+   */
+  public ServiceSpec withCpuLimit(double cpus) {
+    Resources limits = limits();
+    return withResources(
+        new Resources(Resources.of(cpus, 0).nanoCpus(), limits.memoryBytes(), limits.generic()),
+        task.resources().reservations());
+  }
+
+  /**
+   * Returns a copy of this spec that reserves resources for each task. The scheduler places a task
+   * only on a node that has these resources free. By default nothing is reserved.
+   *
+   * @param reservation the resources to reserve, such as {@code Resources.of(0.5, 256 << 20)}
+   * @return the changed spec
+   * @throws InvalidSpecException if the reservation is below 0.001 processors or 4 MiB
+   * @since 0.5.0
+   */
+  public ServiceSpec withReservation(Resources reservation) {
+    return withResources(limits(), reservation.isNone() ? null : reservation);
+  }
+
+  private Resources limits() {
+    return Copies.or(task.resources().limits(), Resources.NONE);
+  }
+
+  private ServiceSpec withResources(Resources limits, @Nullable Resources reservations) {
+    ResourceRequirements old = task.resources();
+    return withTask(
+        task.withResources(
+            new ResourceRequirements(
+                limits.isNone() ? null : limits,
+                reservations,
+                old.pidsLimit(),
+                old.swapBytes(),
+                old.memorySwappiness())));
+  }
+
+  /** Returns a copy of the list in which the element replaces the one with its key, or is last. */
+  private static <T> List<T> put(List<T> list, T element, Function<T, String> key) {
+    List<T> changed = new ArrayList<>(list);
+    changed.replaceAll(old -> key.apply(old).equals(key.apply(element)) ? element : old);
+    if (!changed.contains(element)) {
+      changed.add(element);
+    }
+    return changed;
   }
 
   private ServiceSpec withPlacement(Placement placement) {

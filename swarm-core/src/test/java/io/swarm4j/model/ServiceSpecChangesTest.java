@@ -47,6 +47,50 @@ class ServiceSpecChangesTest {
   }
 
   @Test
+  void aMountIsAddedOrReplacesTheOneAtItsTarget() {
+    ServiceSpec changed =
+        WEB.withVolume("old", "/data")
+            .withMount(Mount.bind("/srv/logs", "/logs"))
+            .withVolume("new", "/data");
+    assertThat(changed.task().container().mounts())
+        .containsExactly(Mount.volume("new", "/data"), Mount.bind("/srv/logs", "/logs"));
+  }
+
+  @Test
+  void aConfigIsAddedOrReplacesTheOneInItsFile() {
+    ConfigReference other = new ConfigReference("b", FileTarget.of("/a"), ChangePolicy.NONE);
+    ServiceSpec changed = WEB.withConfig("a").withConfig("c").withConfig(other);
+    assertThat(changed.task().container().configs())
+        .containsExactly(other, ConfigReference.of("c"));
+  }
+
+  @Test
+  void eachLimitAndTheReservationKeepTheOthers() {
+    ServiceSpec changed =
+        WEB.withMemoryLimit(64 << 20)
+            .withReservation(Resources.of(0.25, 32 << 20))
+            .withCpuLimit(0.5);
+    assertThat(changed.task().resources())
+        .isEqualTo(
+            new ResourceRequirements(Resources.of(0.5, 64 << 20), Resources.of(0.25, 32 << 20), 0));
+    assertThat(changed.withMemoryLimit(0).withCpuLimit(0).withReservation(Resources.NONE))
+        .isEqualTo(WEB);
+  }
+
+  @Test
+  void aMemoryLimitInMegabytesInsteadOfBytesIsRejected() {
+    assertThatThrownBy(() -> WEB.withMemoryLimit(256))
+        .isInstanceOf(InvalidSpecException.class)
+        .hasMessageContainingAll("memoryBytes", "256", "4194304");
+  }
+
+  @Test
+  void aLabelIsAddedOrReplaced() {
+    assertThat(WEB.withLabel("a", "1").withLabel("b", "2").withLabel("a", "3").labels())
+        .containsOnly(Map.entry("a", "3"), Map.entry("b", "2"));
+  }
+
+  @Test
   void whatCannotBeIsRefusedAtOnce() {
     assertThatThrownBy(() -> WEB.withPort(8080, 0)).hasMessageContaining("target");
     assertThatThrownBy(() -> WEB.withEnv("A=B", "1")).isInstanceOf(InvalidSpecException.class);
