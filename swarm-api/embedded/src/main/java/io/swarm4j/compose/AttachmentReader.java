@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code networks} of a service: those it is attached to, and its names on them. */
+/**
+ * Reads the {@code networks} key of a service: the networks that the service is attached to, and
+ * its aliases and fixed address on each.
+ */
 final class AttachmentReader {
   static final Vocabulary KEYS =
       Vocabulary.of("aliases", "ipv4_address", "ipv6_address", "driver_opts")
@@ -22,7 +25,7 @@ final class AttachmentReader {
           .refuse("mac_address", "a task's MAC address cannot be chosen; remove the key")
           .refuse("priority", "networks have no order in a swarm; remove the key");
 
-  /** Networks of the node itself, on which no names are resolved. */
+  /** The predefined networks of a node. Service names are not resolved on these networks. */
   private static final Set<String> OF_THE_NODE = Set.of("host", "bridge", "none");
 
   private final Definitions definitions;
@@ -31,7 +34,11 @@ final class AttachmentReader {
     this.definitions = definitions;
   }
 
-  /** The default network if the service names none; its short name is an alias on each. */
+  /**
+   * Returns the network attachments of the service. A service that lists no network is attached to
+   * the stack's default network. The service's name without the stack prefix is added as an alias
+   * on every network except {@code host}, {@code bridge} and {@code none}.
+   */
   List<Placed<NetworkAttachmentSpec>> read(
       ComposeFields service, String shortName, ServiceMode mode) {
     Value section = service.get("networks");

@@ -10,10 +10,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A compose file was refused; carries every fault that was found, in the order of the file.
+ * Thrown when a compose file is invalid. The exception carries all errors that were found, up to
+ * 100, in the order in which they occur in the file.
  *
- * <p>Its message has one line per fault, such as {@code company.yml:12:7: services.web.replica:
- * unknown key; did you mean deploy.replicas?}.
+ * <p>The message has one line per error, such as {@code company.yml:12:7: services.web.replica:
+ * unknown key; did you mean deploy.replicas?}. Use {@link #composeFaults} to get the errors as
+ * data.
  */
 public final class ComposeException extends InvalidSpecException {
   private static final long serialVersionUID = 1L;
@@ -24,16 +26,17 @@ public final class ComposeException extends InvalidSpecException {
   private final transient List<String> refused;
   private final String lines;
 
-  /** Of a file that was not read to its end. */
+  /** Creates an exception for a file whose errors prevented reading it to the end. */
   ComposeException(List<ComposeFault> faults) {
     this(faults, null, List.of());
   }
 
   /**
-   * Of a file in which something is wrong.
+   * Creates an exception for a file with errors, together with the valid part of the file.
    *
-   * @param rest what is right
-   * @param refused names in the swarm of the services of which nothing is part of the rest
+   * @param rest the valid part of the stack, or null if the file was not read to the end
+   * @param refused the full names of the services that are missing from {@code rest} because they
+   *     are invalid
    */
   ComposeException(List<ComposeFault> faults, @Nullable Stack rest, List<String> refused) {
     this(faults, List.of(), rest, refused);
@@ -53,41 +56,57 @@ public final class ComposeException extends InvalidSpecException {
   }
 
   /**
-   * Of a file that is right in itself, and that a swarm cannot deploy.
+   * Creates an exception for a file that is valid on its own but that the swarm cannot deploy, for
+   * example because an external secret does not exist.
    *
-   * @param located what is wrong at a place of the file
-   * @param more what else is wrong
+   * @param located the errors that have a position in the file
+   * @param more the errors that have no position in the file
    */
   public static ComposeException of(List<ComposeFault> located, List<Fault> more) {
     return new ComposeException(located, more, null, List.of());
   }
 
-  /** The same with what a swarm has found wrong with the rest of the file, at its places. */
+  /**
+   * Returns a copy of this exception that also has the errors that the swarm found in the
+   * {@linkplain #rest valid part} of the file. The {@linkplain #composeFaults errors with a
+   * position} of {@code other} are appended, and its errors without a position replace those of
+   * this exception.
+   */
   public ComposeException with(ComposeException other) {
     List<ComposeFault> all = new ArrayList<>(located);
     all.addAll(other.located);
     return new ComposeException(all, other.more, rest, refused);
   }
 
-  /** The same with what a swarm has found wrong with the rest of the file. */
+  /**
+   * Returns a copy of this exception whose errors without a file position are {@code more}. This is
+   * used for errors that the swarm found in the {@linkplain #rest valid part} of the file.
+   */
   public ComposeException with(List<Fault> more) {
     return new ComposeException(located, more, rest, refused);
   }
 
   /**
-   * What is right in the file, for a swarm to look at; it is not fit to be deployed. Empty if the
-   * file was not read to its end.
+   * Returns the valid part of the stack, or an empty optional if the file could not be read to the
+   * end. The swarm checks this part in order to report its own errors together with those of the
+   * file. The result is incomplete, so do not deploy it.
    */
   public Optional<Stack> rest() {
     return Optional.ofNullable(rest);
   }
 
-  /** Names in the swarm of the services of which nothing is part of {@link #rest}. */
+  /**
+   * Returns the names, with the stack prefix, of the invalid services that are missing from {@link
+   * #rest}.
+   */
   public List<String> refusedServices() {
     return refused;
   }
 
-  /** All faults with their places; never empty. */
+  /**
+   * Returns the errors that have a position in the file. The list is never empty for an exception
+   * that this library throws.
+   */
   public List<ComposeFault> composeFaults() {
     return located;
   }

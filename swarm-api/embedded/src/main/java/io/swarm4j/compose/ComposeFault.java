@@ -3,17 +3,18 @@ package io.swarm4j.compose;
 import io.swarm4j.model.Fault;
 
 /**
- * One thing that is wrong with a compose file.
+ * An error in a compose file, with its position.
  *
- * @param mark where it stands
- * @param code what kind of mistake it is
- * @param path the key, such as {@code services.web.ports[1]}; empty for the file as a whole
- * @param value the text that was refused; empty where it is a whole section
- * @param message what is wrong, and the remedy
+ * @param mark the file, line and column of the error
+ * @param code the kind of error
+ * @param path the path of the key, such as {@code services.web.ports[1]}; empty if the error
+ *     concerns the whole file
+ * @param value the rejected text; empty if the error concerns a whole section
+ * @param message a description of the error and of how to correct it
  */
 public record ComposeFault(Mark mark, Fault.Code code, String path, String value, String message) {
 
-  /** The same without its place. */
+  /** Converts this error to a {@link Fault}, which has no file position. */
   public Fault toFault() {
     return new Fault(code, path, value, message);
   }

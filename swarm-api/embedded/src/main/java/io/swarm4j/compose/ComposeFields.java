@@ -11,8 +11,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A section with fixed keys. Keys that its vocabulary does not have are reported when it is opened;
- * those that begin with {@code x-} only if they look like extensions of ours.
+ * A section of a compose file with a fixed set of keys, such as {@code healthcheck}.
+ *
+ * <p>Keys that the section's {@link Vocabulary} does not declare are reported when the section is
+ * opened. Keys that begin with {@code x-} are ignored, unless they look like a misspelled or
+ * misplaced Swarm4J extension.
  */
 final class ComposeFields {
   private final Value section;
@@ -24,34 +27,43 @@ final class ComposeFields {
     this.vocabulary = vocabulary;
   }
 
-  /** Opens a section; one that is no mapping is reported and read as empty. */
+  /**
+   * Opens a section and reports its unknown keys. If the value is not a mapping, records an error
+   * and returns an empty section.
+   */
   static ComposeFields of(Value section, Vocabulary vocabulary) {
     ComposeFields fields = new ComposeFields(section, vocabulary);
     if (section.node() instanceof Yaml.Mapping mapping) {
       mapping.forEach(fields::add);
     } else {
-      section.mapping(); // reports what stands there instead
+      section.mapping(); // This call records the error that the value is not a mapping.
     }
     return fields;
   }
 
-  /** Opens a section that may be left empty, such as a network without settings. */
+  /** Opens a section that may have no value, such as a network without settings. */
   static ComposeFields optional(Value section, Vocabulary vocabulary) {
     return section.isNull() ? empty(section, vocabulary) : of(section, vocabulary);
   }
 
-  /** A section without keys. */
+  /** Returns a section that has no keys and is located at the given value. */
   static ComposeFields empty(Value section, Vocabulary vocabulary) {
     return new ComposeFields(section, vocabulary);
   }
 
-  /** The section under a key; empty if it is absent. */
+  /**
+   * Opens the nested section under {@code key}, or returns an empty section if the key is absent. A
+   * key without a value is an error.
+   */
   ComposeFields child(String key, Vocabulary keys) {
     Value value = get(key);
     return value == null ? empty(at(key), keys) : of(value, keys);
   }
 
-  /** The section under a key; empty if it is absent or has no value. */
+  /**
+   * Opens the nested section under {@code key}, or returns an empty section if the key is absent or
+   * has no value.
+   */
   ComposeFields optionalChild(String key, Vocabulary keys) {
     Value value = values.get(key);
     return value == null || value.isNull() ? empty(at(key), keys) : of(value, keys);
@@ -77,7 +89,12 @@ final class ComposeFields {
     }
   }
 
-  /** The key may be the user's own, so only a hold, and only for a strict caller, is a fault. */
+  /**
+   * Warns about an {@code x-} key that looks like a misspelled or misplaced Swarm4J extension. This
+   * is normally not an error, because the key may be the user's own. The exception is a misspelled
+   * or misplaced {@code x-hold} in strict mode, since releases would then roll out without being
+   * held.
+   */
   private void checkExtension(String key, Yaml.Entry entry) {
     Optional<String> meant =
         entry.anchored() || vocabulary.isReadElsewhere(key)
@@ -112,17 +129,17 @@ final class ComposeFields {
         .orElse("; remove it, or begin it with x- to have it ignored");
   }
 
-  /** The section itself. */
+  /** Returns the value that represents this section as a whole. */
   Value section() {
     return section;
   }
 
-  /** Whether the key is there. */
+  /** Returns whether the section contains the key. */
   boolean has(String key) {
     return values.containsKey(key);
   }
 
-  /** The values under all keys but the given ones. */
+  /** Returns the values of all keys in this section except the given keys. */
   List<Value> others(String... keys) {
     return values.entrySet().stream()
         .filter(entry -> !List.of(keys).contains(entry.getKey()))
@@ -130,7 +147,10 @@ final class ComposeFields {
         .toList();
   }
 
-  /** What stands under a key, or null; a key without a value is a fault. */
+  /**
+   * Returns the value under {@code key}, or null if the key is absent. If the key is present
+   * without a value, records an error and returns null.
+   */
   @Nullable Value get(String key) {
     if (!vocabulary.knows(key) && !vocabulary.translates(key)) {
       throw new IllegalStateException("not in the vocabulary: " + key);
@@ -143,7 +163,10 @@ final class ComposeFields {
     return value;
   }
 
-  /** Where a key stands, or would stand. */
+  /**
+   * Returns the value under {@code key} for use as the position of an error. If the key is absent,
+   * returns a placeholder that has the key's path and the section's position.
+   */
   Value at(String key) {
     Value value = values.get(key);
     return value != null
@@ -151,13 +174,19 @@ final class ComposeFields {
         : new Value(section.reading(), section.node(), section.mark(), section.under(key));
   }
 
-  /** Converts what stands under a key; null if it is absent or was refused. */
+  /**
+   * Converts the value under {@code key}. Returns null if the key is absent or its value is
+   * invalid.
+   */
   <T> @Nullable T map(String key, Function<Value, @Nullable T> conversion) {
     Value value = get(key);
     return value == null ? null : conversion.apply(value);
   }
 
-  /** Hands what stands under a key to {@code consumer} if it could be converted. */
+  /**
+   * Converts the value under {@code key} and passes the result to {@code consumer}. Does nothing if
+   * the key is absent or the conversion returns null.
+   */
   <T> void ifPresent(
       String key, Function<Value, @Nullable T> conversion, Consumer<? super T> consumer) {
     T converted = map(key, conversion);
@@ -170,7 +199,12 @@ final class ComposeFields {
     return map(key, Value::text);
   }
 
-  /** A text that must be there and not be empty; a fault and null otherwise. */
+  /**
+   * Returns the text under a required key. If the key is absent or has no value, records an error
+   * and returns null.
+   *
+   * @param remedy the advice that the error message gives if the key is absent
+   */
   @Nullable String required(String key, String remedy) {
     if (!has(key)) {
       String mend =
@@ -181,7 +215,7 @@ final class ComposeFields {
     return text(key);
   }
 
-  /** An unknown key that probably means this one. */
+  /** Returns an unknown key of this section that is probably a misspelling of {@code key}. */
   private Optional<String> misspelt(String key) {
     return section.node() instanceof Yaml.Mapping mapping
         ? mapping.entries().keySet().stream()
@@ -219,7 +253,10 @@ final class ComposeFields {
     return value == null ? Map.of() : value.textMap();
   }
 
-  /** Values under the keys of a mapping with free keys. */
+  /**
+   * Returns the entries of the mapping under {@code key}, whose own keys the user chooses. Returns
+   * an empty map if the key is absent.
+   */
   Map<String, Value> mapping(String key) {
     Value value = get(key);
     return value == null ? Map.of() : value.mapping();

@@ -13,11 +13,23 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Reads compose files of version 3 as a stack of a swarm.
+ * Reads compose files of version 3 into a {@link Stack} that can be deployed to a swarm.
  *
- * <p>What the docker CLI deploys is read, too. Keys that a swarm has no use for are left out with a
- * warning, or refused where {@link ComposeOptions#strict} is set. All faults of a file are reported
- * together, each with line, column and remedy. Nothing is applied. All methods are thread-safe.
+ * <pre>{@code
+ * ComposeOptions options = ComposeOptions.builder("shop").environment(System.getenv()).build();
+ * Stack stack = ComposeFile.read(Path.of("shop.yml"), options);
+ * stack.warnings().forEach(System.out::println);
+ * swarm.stacks().deploy(stack);
+ * }</pre>
+ *
+ * <p>With few exceptions, the reader accepts the files that {@code docker stack deploy} accepts.
+ * Keys that have no use in a swarm are dropped with a warning, or are errors if {@link
+ * ComposeOptions#strict} is set. The reader continues after an error, so that one {@link
+ * ComposeException} reports all errors of a file, each with its line, column and remedy.
+ *
+ * <p>Reading a file does not contact or change a swarm, so errors that depend on the swarm, such as
+ * a missing external secret, are found only at deployment. This class has no state. Its methods are
+ * thread-safe and read files on the calling thread. See {@code docs/compose.md} in the manual.
  */
 public final class ComposeFile {
   private static final String DOT_ENV = ".env";
@@ -25,32 +37,40 @@ public final class ComposeFile {
   private ComposeFile() {}
 
   /**
-   * Reads a file. Relative paths in it start from its folder, where {@code .env} is read, too.
+   * Reads a compose file into a stack. Relative paths in the file are resolved against the file's
+   * folder, and variables are also read from the {@code .env} file in that folder. Set {@link
+   * ComposeOptions#directory} to use another folder.
    *
-   * @throws ComposeException if the file cannot be read or anything in it is refused
+   * @throws ComposeException if the file cannot be read or has errors
    */
   public static Stack read(Path file, ComposeOptions options) {
     return read(List.of(file), options);
   }
 
   /**
-   * Reads several files as one stack, each laid over those before it as the docker CLI does:
-   * mappings are merged by key, ports by published number, mounts by target, secrets and configs by
-   * source; commands and single values are replaced, other lists appended. Relative paths in all of
-   * them start from the folder of the first.
+   * Reads several compose files and merges them into one stack, as the docker CLI does. Each file
+   * overrides the files before it.
    *
-   * @throws ComposeException if a file cannot be read or anything in it is refused
+   * <p>Mappings are merged by key, ports by published port, mounts by target, and secrets and
+   * configs by source. Commands and single values are replaced, and other lists are appended.
+   * Relative paths in all files are resolved against the folder of the first file, unless {@link
+   * ComposeOptions#directory} is set.
+   *
+   * @throws ComposeException if the list is empty, or if a file cannot be read or has errors
    */
   public static Stack read(List<Path> files, ComposeOptions options) {
     return read(files, options, StackReader::read);
   }
 
   /**
-   * The programs that services name under {@code x-program}, by image, to be given to a builder:
-   * {@code ComposeFile.programs(files, options).forEach(builder::image)}. A deployment ignores that
-   * key, so the file of another author starts no program unless you call this.
+   * Returns the programs that the services define under {@code x-program}, keyed by image name.
+   * Register them with a swarm builder: {@code ComposeFile.programs(files,
+   * options).forEach(builder::image)}.
    *
-   * @throws ComposeException if a file cannot be read or a program in it is refused
+   * <p>Deploying a stack ignores {@code x-program}, so a file that somebody else wrote cannot start
+   * a program on this machine unless you call this method.
+   *
+   * @throws ComposeException if a file cannot be read or a program definition is invalid
    */
   public static Map<String, Program> programs(List<Path> files, ComposeOptions options) {
     return read(files, options, ProgramReader::read);
@@ -73,7 +93,8 @@ public final class ComposeFile {
         throw refuse(file.toString(), "the compose file " + unreadable.getMessage());
       }
       try {
-        texts.put(file.toString(), TextFile.requireValid(text, 1)); // YAML allows no other bytes
+        // Unlike an env file, a YAML file must be validly encoded even in its comments.
+        texts.put(file.toString(), TextFile.requireValid(text, 1));
       } catch (IllegalArgumentException invalid) {
         throw refuse(file.toString(), String.valueOf(invalid.getMessage()));
       }
@@ -82,11 +103,12 @@ public final class ComposeFile {
   }
 
   /**
-   * Reads a text. Relative paths in it start from {@link ComposeOptions#directory}, else from the
-   * working directory of the program; {@code .env} is read only from a directory that is given.
+   * Reads the text of a compose file into a stack. Relative paths in the text are resolved against
+   * {@link ComposeOptions#directory}, or against the JVM's working directory if that option is not
+   * set. A {@code .env} file is read only if the option is set.
    *
-   * @param name what marks call the text
-   * @throws ComposeException if anything in it is refused
+   * @param name the file name that errors and warnings show for this text
+   * @throws ComposeException if the text is larger than 4 MiB or has errors
    */
   public static Stack read(String name, String text, ComposeOptions options) {
     if (text.length() > Limits.FILE_BYTES) {
@@ -115,7 +137,8 @@ public final class ComposeFile {
       if (root instanceof Yaml.Mapping && next instanceof Yaml.Mapping) {
         root = new YamlMerge(reading::quietly).merge(root, next);
       } else if (root == null || root instanceof Yaml.Mapping) {
-        root = next; // whatever is no mapping is refused for that
+        // A file that is not a mapping becomes the root, so that the reader reports it as invalid.
+        root = next;
       }
     }
     Yaml whole = Objects.requireNonNull(root);

@@ -13,7 +13,17 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** How a compose file is read. Immutable. */
+/**
+ * Immutable options for reading a compose file with {@link ComposeFile}, such as the name of the
+ * stack and the variables for interpolation.
+ *
+ * <pre>{@code
+ * ComposeOptions options =
+ *     ComposeOptions.builder("shop").environment(System.getenv()).strict(true).build();
+ * }</pre>
+ *
+ * <p>See {@code docs/compose.md} in the manual.
+ */
 public final class ComposeOptions {
   private final String stackName;
   private final Map<String, String> environment;
@@ -23,16 +33,23 @@ public final class ComposeOptions {
   private final Meaning meaning;
   private final Set<String> profiles;
 
-  /** Whose meaning a file has. */
+  /**
+   * Selects whether a file is interpreted as {@code docker stack deploy} or as {@code docker
+   * compose} would interpret it.
+   */
   public enum Meaning {
-    /** That of {@code docker stack deploy}. */
+    /** Interprets the file as {@code docker stack deploy} does. This is the default. */
     STACK,
     /**
-     * That of {@code docker compose}: services restart only if they say so, and {@code profiles},
-     * {@code build}, {@code extends}, {@code include} and the long {@code env_file} count.
+     * Interprets the file as {@code docker compose} does. A service restarts only if the file says
+     * so, and {@code profiles}, {@code build}, {@code extends}, {@code include} and the long form
+     * of {@code env_file} take effect.
      */
     COMPOSE,
-    /** That of the program which the file was written for, judged by its keys and its name. */
+    /**
+     * Chooses between {@link #STACK} and {@link #COMPOSE} based on the keys and the name of the
+     * file.
+     */
     DETECTED
   }
 
@@ -47,67 +64,88 @@ public final class ComposeOptions {
   }
 
   /**
-   * A stack of that name and an empty environment.
+   * Returns the default options for a stack with the given name. No variables are set.
    *
-   * @throws InvalidSpecException if the name is no DNS label
+   * @throws InvalidSpecException if the name is not a valid DNS label
    */
   public static ComposeOptions of(String stackName) {
     return builder(stackName).build();
   }
 
-  /** Starts from {@link #of}. */
+  /**
+   * Returns a builder for the options of a stack with the given name. All other options have their
+   * defaults.
+   */
   public static Builder builder(String stackName) {
     return new Builder(stackName);
   }
 
-  /** Name of the stack, the prefix of all its names. */
+  /**
+   * Returns the name of the stack, which is the prefix of the names of its services, networks,
+   * volumes, secrets and configs.
+   */
   public String stackName() {
     return stackName;
   }
 
-  /** Variables for interpolation; they win over those of the file {@code .env}. */
+  /**
+   * Returns the variables for interpolation. They take precedence over the variables in the {@code
+   * .env} file.
+   */
   public Map<String, String> environment() {
     return environment;
   }
 
-  /** Folder that relative paths start from; empty for the folder of the compose file. */
+  /**
+   * Returns the folder against which relative paths are resolved, or an empty optional if the
+   * folder of the compose file is used.
+   */
   public Optional<Path> directory() {
     return Optional.ofNullable(directory);
   }
 
-  /** Whether everything that is left out or changed in a swarm is refused instead. */
+  /** Returns whether unknown and unsupported keys are errors instead of warnings. */
   public boolean strict() {
     return strict;
   }
 
-  /** Whether keys that are unknown or not supported are dropped with a warning. */
+  /**
+   * Returns whether unknown and unsupported keys are dropped with a warning. This is the opposite
+   * of {@link #strict}.
+   */
   public boolean lenient() {
     return !strict;
   }
 
-  /** Whether the text may name no file of this machine; see {@link Builder#selfContained}. */
+  /**
+   * Returns whether the compose file is forbidden to refer to files on this machine. See {@link
+   * Builder#selfContained}.
+   */
   public boolean selfContained() {
     return selfContained;
   }
 
-  /** Whose meaning the file has. */
+  /**
+   * Returns whether the file is interpreted as a stack file or as a file for {@code docker
+   * compose}.
+   */
   public Meaning meaning() {
     return meaning;
   }
 
-  /** The profiles that are enabled; see {@link Builder#profiles}. */
+  /** Returns the Compose profiles that are enabled explicitly. See {@link Builder#profiles}. */
   public Set<String> profiles() {
     return profiles;
   }
 
-  /** Returns a builder that starts from these options. */
+  /** Returns a builder that is initialized with these options. */
   public Builder toBuilder() {
     Builder builder = new Builder(stackName).environment(environment).strict(strict);
     builder.directory = directory;
     return builder.selfContained(selfContained).meaning(meaning).profiles(profiles);
   }
 
-  /** Collects options. Not thread-safe. */
+  /** A builder for {@link ComposeOptions}. Not thread-safe. */
   public static final class Builder {
     private final String stackName;
     private Map<String, String> environment = Map.of();
@@ -121,15 +159,18 @@ public final class ComposeOptions {
       this.stackName = stackName;
     }
 
-    /** Variables for interpolation, such as {@code System.getenv()}; by default none. */
+    /**
+     * Sets the variables for interpolation, such as {@code System.getenv()}. By default there are
+     * none.
+     */
     public Builder environment(Map<String, String> variables) {
       environment = Map.copyOf(variables);
       return this;
     }
 
     /**
-     * Folder that relative paths start from and where {@code .env} is looked for; by default the
-     * folder of the compose file.
+     * Sets the folder against which relative paths are resolved and from which {@code .env} is
+     * read. The default is the folder of the compose file.
      */
     public Builder directory(Path folder) {
       directory = folder;
@@ -137,8 +178,9 @@ public final class ComposeOptions {
     }
 
     /**
-     * Whether a file is refused if anything in it is unknown, not supported or without effect in a
-     * swarm, as fits tests of stack files. By default these are warnings.
+     * Sets whether settings that would be dropped with a warning, such as unknown and unsupported
+     * keys, are errors instead. This is useful for checking stack files in tests. The default is
+     * false.
      */
     public Builder strict(boolean refuseUnsupported) {
       strict = refuseUnsupported;
@@ -146,40 +188,48 @@ public final class ComposeOptions {
     }
 
     /**
-     * Whether the text is read without access to this machine, as fits text of other authors; false
-     * by default. Then {@code .env} is not read, and {@code env_file}, the {@code file} of secrets
-     * and configs, and relative host paths are refused. Its only variables are those of {@link
-     * #environment}, which its author can read. The stacks of a scope are always read like this.
+     * Sets whether the compose file is read without access to the files of this machine. Use this
+     * for text that you do not trust. The default is false, but the stacks of a tenant's scope are
+     * always read this way.
+     *
+     * <p>If this option is set, {@code .env} is not read, and {@code env_file}, the {@code file}
+     * key of secrets and configs, and relative host paths are errors. The only variables are those
+     * passed to {@link #environment}. The author of the text can read their values, so do not pass
+     * secrets.
      */
     public Builder selfContained(boolean withoutFiles) {
       selfContained = withoutFiles;
       return this;
     }
 
-    /** Whose meaning the file has; by default {@link Meaning#STACK}. */
+    /**
+     * Sets whether the file is interpreted as a stack file or as a file for {@code docker compose}.
+     * The default is {@link Meaning#STACK}.
+     */
     public Builder meaning(Meaning whose) {
       meaning = Objects.requireNonNull(whose, "meaning");
       return this;
     }
 
     /**
-     * The profiles to enable in a file with Compose's meaning; {@code *} stands for all. By default
-     * those of the variable {@code COMPOSE_PROFILES}.
+     * Sets the Compose profiles to enable; {@code *} enables all of them. Profiles apply only to a
+     * file that is interpreted as {@code docker compose} does. By default, the profiles in the
+     * variable {@code COMPOSE_PROFILES} are enabled.
      */
     public Builder profiles(Collection<String> enabled) {
       profiles = Set.copyOf(enabled);
       return this;
     }
 
-    /** Changes nothing: unknown and unsupported keys are warnings unless {@link #strict} is set. */
+    /** Has no effect. Unknown and unsupported keys cause warnings unless {@link #strict} is set. */
     public Builder lenient(boolean dropUnsupported) {
       return this;
     }
 
     /**
-     * Ends building.
+     * Builds the options.
      *
-     * @throws InvalidSpecException if the stack's name is no DNS label
+     * @throws InvalidSpecException if the stack's name is not a valid DNS label
      */
     public ComposeOptions build() {
       Names.dnsLabel(Check.of("ComposeOptions"), stackName, "stackName").orThrow();

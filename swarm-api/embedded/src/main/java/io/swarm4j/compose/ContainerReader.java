@@ -17,11 +17,17 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads those keys of a service that describe its container. */
+/**
+ * Reads the keys of a service that describe its container, such as {@code image}, {@code command}
+ * and {@code environment}.
+ */
 final class ContainerReader {
   static final Vocabulary ULIMIT = Vocabulary.of("soft", "hard");
 
-  /** Stands for the address of the node, which its runtime knows. */
+  /**
+   * A special address in {@code extra_hosts} that the runtime replaces with the address of the
+   * node.
+   */
   private static final String HOST_GATEWAY = "host-gateway";
 
   private final MountReader mounts;
@@ -90,7 +96,10 @@ final class ContainerReader {
     return service.texts(key).stream().map(name -> name.toUpperCase(Locale.ROOT)).toList();
   }
 
-  /** The model wants an image; one that is missing is reported in the words of the file. */
+  /**
+   * Returns the service's image. If the image is missing, records an error and returns a
+   * placeholder, because a {@link ContainerSpec} cannot be built without an image.
+   */
   private static String image(ComposeFields service) {
     boolean extending =
         service.section().node() instanceof Yaml.Mapping keys

@@ -7,21 +7,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network, volume, secret or config that the file defines at top level.
+ * A network, volume, secret or config that is defined at the top level of a compose file.
  *
- * @param name its name in the swarm
- * @param external whether it is managed outside of the stack and must exist
- * @param mark where it is defined
- * @param spec what is wanted of it; null if it is external or was refused
+ * @param name the object's name in the swarm
+ * @param external whether the object is managed outside the stack and must already exist
+ * @param mark the position of the definition in the file
+ * @param spec the object's settings; null if the object is external or its definition is invalid
  */
 record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec) {
 
-  /** Name in the swarm, and whether the stack owns what it names. */
+  /**
+   * The name of a top-level object in the swarm, and whether the object is managed outside the
+   * stack.
+   */
   record Naming(String name, boolean external) {}
 
   /**
-   * Reads {@code external} and {@code name}: what the stack owns gets its prefix unless {@code
-   * name} says otherwise, what is external keeps its name and takes no other settings.
+   * Determines an object's name in the swarm from its {@code name} and {@code external} keys.
+   *
+   * <p>An explicit {@code name} is used as it is. Otherwise an external object is named by its key,
+   * and any other object by its key with the stack's prefix. Any further setting of an external
+   * object is reported.
    */
   static Naming naming(ComposeFields fields, String key, String kind) {
     String name = fields.text("name");
@@ -46,7 +52,9 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
         String problem = "an external " + kind + " takes no settings but its name; remove this key";
         if (kind.equals("volume")) {
           other.fault(
-              Code.CONTRADICTION, "", problem); // nodes would make another volume than meant
+              // This is always an error, because nodes would create a volume without the intended
+              // settings.
+              Code.CONTRADICTION, "", problem);
         } else {
           other.drop(Code.CONTRADICTION, "", problem);
         }
@@ -57,7 +65,7 @@ record Definition<T>(String name, boolean external, Mark mark, @Nullable T spec)
     return new Naming(Optional.ofNullable(name).orElse(external ? key : prefixed), external);
   }
 
-  /** The labels of the section and the one that names the stack. */
+  /** Returns the labels of the section, plus the label that names the stack. */
   static Map<String, String> labels(ComposeFields fields) {
     Map<String, String> labels = new TreeMap<>(fields.textMap("labels"));
     labels.put(Stack.NAMESPACE_LABEL, fields.section().reading().options().stackName());

@@ -15,9 +15,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the file defines at top level beside services, and which of it services use.
+ * The networks, volumes, secrets and configs that a compose file defines at the top level, each
+ * keyed by its name in the file.
  *
- * @param used definitions that a service has referred to, by identity
+ * @param used the definitions that services have referred to so far, compared by identity
  */
 record Definitions(
     Map<String, Definition<NetworkSpec>> networks,
@@ -26,7 +27,7 @@ record Definitions(
     Map<String, Definition<ConfigSpec>> configs,
     Set<Definition<?>> used) {
 
-  /** Key of the network of services that name none. */
+  /** The key of the network to which a service is attached if it lists no networks. */
   static final String DEFAULT_NETWORK = "default";
 
   static Definitions read(ComposeFields file) {
@@ -57,10 +58,10 @@ record Definitions(
   }
 
   /**
-   * The definition that a service refers to, which is used from now on; a fault and null if there
-   * is none.
+   * Looks up a definition that a service refers to, and marks it as used. If there is no such
+   * definition, records an error and returns null.
    *
-   * @param hint what to write where it is missing
+   * @param hint supplies the advice in the error message on how to add the missing definition
    */
   <T> @Nullable Definition<T> use(
       Map<String, Definition<T>> defined,

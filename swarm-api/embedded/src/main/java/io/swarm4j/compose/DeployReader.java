@@ -21,7 +21,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code deploy} of a service, except for its resources. */
+/**
+ * Reads the {@code deploy} section of a service. {@link ResourceReader} reads its {@code resources}
+ * key.
+ */
 final class DeployReader {
   static final Vocabulary PREFERENCE = Vocabulary.of("spread");
   static final Vocabulary PLACEMENT =
@@ -184,7 +187,11 @@ final class DeployReader {
     return section.reading().build(Origins.at(section), builder::build);
   }
 
-  /** Takes the words of {@code restart}, too, which many write here. */
+  /**
+   * Reads the condition of a restart policy. Unless the mode is strict, this also accepts values of
+   * the {@code restart} key, such as {@code always}, with a warning, because users often confuse
+   * the two keys.
+   */
   private static @Nullable RestartCondition condition(Value value) {
     String text = value.text();
     if (text == null) {
@@ -235,7 +242,10 @@ final class DeployReader {
     return section.reading().build(origins, builder::build);
   }
 
-  /** How long a new task is watched; 0 stands for the default. */
+  /**
+   * Reads how long an update monitors each new task for failure. Returns null for 0, which selects
+   * the default.
+   */
   private static @Nullable Duration monitor(Value value) {
     Duration time = value.duration();
     return time == null || time.isZero() ? null : time;

@@ -8,18 +8,25 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code .env} beside a compose file, as {@code docker compose} reads it.
+ * Parses a {@code .env} file as {@code docker compose} does.
  *
- * <p>Lines are {@code NAME=value} or {@code NAME: value}, with or without {@code export}. Variables
- * in a value are expanded, but for single quotes; quoted values may span several lines.
+ * <p>Each line has the form {@code NAME=value} or {@code NAME: value}, optionally preceded by
+ * {@code export}. Variables in a value are expanded unless the value is in single quotes. A quoted
+ * value may span several lines.
  */
 final class DotEnv {
-  /** What may follow a backslash in double quotes, and at the same index what it stands for. */
+  /**
+   * The characters that may follow a backslash in double quotes. {@link #ESCAPED} has the resulting
+   * character at the same index.
+   */
   private static final String ESCAPES = "abfnrtv\"\\$";
 
   private static final String ESCAPED = "\007\b\f\n\r\t\013\"\\$";
 
-  /** Those that version 0.2.0 did not know. */
+  /**
+   * The escape characters that Swarm4J 0.2.0 kept as literal text. Using one of them causes a
+   * warning.
+   */
   private static final String NEW_ESCAPES = "abfv";
 
   private static final Pattern OCTAL = Pattern.compile("0([0-3][0-7]{2})");
@@ -41,12 +48,13 @@ final class DotEnv {
   }
 
   /**
-   * Reads the lines; a name alone takes its value from {@code environment} and is left out if that
-   * has none.
+   * Returns the variables that the text defines. A name without a value takes its value from {@code
+   * environment}, and is omitted if it is not set there.
    *
-   * @param environment goes before the lines above where a value holds variables
-   * @param warnings is told lines, by number, that their author may not have meant
-   * @throws IllegalArgumentException if a line is malformed; the message has its number
+   * @param environment the variables for expanding values; they take precedence over variables from
+   *     earlier lines
+   * @param warnings receives the line number and the message of each warning
+   * @throws IllegalArgumentException if a line is malformed; the message contains the line number
    */
   static Map<String, String> read(
       String text, Map<String, String> environment, BiConsumer<Integer, String> warnings) {
@@ -95,7 +103,10 @@ final class DotEnv {
     }
   }
 
-  /** Where the name ends: at the first equals sign, or a colon before it. */
+  /**
+   * Returns the index of the first equals sign or colon, which ends the variable's name, or -1 if
+   * the line has neither.
+   */
   private static int separator(String line) {
     for (int i = 0; i < line.length(); i++) {
       if (line.charAt(i) == '=' || line.charAt(i) == ':') {
@@ -135,7 +146,7 @@ final class DotEnv {
     return expand(TextFile.requireValid(written, line), line);
   }
 
-  /** Reads up to the closing quote, over several lines if need be. */
+  /** Reads a quoted value up to its closing quote, which may be on a later line. */
   private String quoted(char quote, int line) {
     int end = at + 1;
     while (end < text.length() && text.charAt(end) != quote) {
@@ -143,7 +154,8 @@ final class DotEnv {
     }
     int first = text.indexOf(quote, at + 1);
     if (quote == '\'' && first >= 0 && first < end && endsTheLine(first)) {
-      // Version 0.2.0 ended the value here, and still does so where docker compose would fail.
+      // The first quote is preceded by a backslash and ends its line. Swarm4J 0.2.0 ended the value
+      // there. Keep doing so if docker compose's reading would be a syntax error.
       end = end < text.length() && endsTheLine(end) ? end : first;
       warnings.accept(
           line,
@@ -174,14 +186,20 @@ final class DotEnv {
     return quote == '\'' ? written.replace("\\'", "'") : expand(unescape(written, line), line);
   }
 
-  /** Whether only blanks or a comment follow the quote at an index. */
+  /**
+   * Returns whether the quote at the given index is followed on its line only by white space or a
+   * comment.
+   */
   private boolean endsTheLine(int quote) {
     int end = text.indexOf('\n', quote);
     String rest = TextFile.strip(text.substring(quote + 1, end < 0 ? text.length() : end));
     return rest.isEmpty() || rest.startsWith("#");
   }
 
-  /** Replaces the escapes of a value in double quotes; a dollar sign is escaped for expansion. */
+  /**
+   * Replaces the escape sequences in a double-quoted value. An escaped dollar sign becomes {@code
+   * $$}, so that the subsequent variable expansion keeps it.
+   */
   private String unescape(String written, int line) {
     boolean hasNewEscape = false;
     StringBuilder value = new StringBuilder();

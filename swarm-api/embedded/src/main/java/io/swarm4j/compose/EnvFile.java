@@ -5,17 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The lines {@code NAME=value} of a file that {@code env_file} names, taken literally, quotes
- * included, as Docker does.
+ * Parses the {@code NAME=value} lines of a file that is listed under {@code env_file}. As in the
+ * docker CLI, values are taken literally, including any quotes.
  */
 final class EnvFile {
   private EnvFile() {}
 
   /**
-   * Reads the lines; a name without {@code =} takes its value from {@code environment} and is left
-   * out if that has none.
+   * Returns the variables that the text defines. A name without {@code =} takes its value from
+   * {@code environment}, and is omitted if it is not set there.
    *
-   * @throws IllegalArgumentException if a line has no valid name; the message has its number
+   * @throws IllegalArgumentException if a line has no valid name; the message contains the line
+   *     number
    */
   static Map<String, String> read(String text, Map<String, String> environment) {
     Map<String, String> variables = new LinkedHashMap<>();

@@ -9,11 +9,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code environment} and {@code env_file} of a service. */
+/** Reads the {@code environment} and {@code env_file} keys of a service. */
 final class EnvironmentReader {
   static final String FILES = "env_file";
 
-  /** What the compose file below says of these keys, where several files are merged. */
+  /**
+   * A synthetic key under which {@link YamlMerge} keeps the {@code environment} and {@code
+   * env_file} of earlier compose files when it merges several files. The line break prevents a
+   * clash with a user's key.
+   */
   static final String BELOW = "x-\nbelow";
 
   static final List<String> KEYS = List.of("environment", FILES, BELOW);
@@ -23,10 +27,10 @@ final class EnvironmentReader {
   private EnvironmentReader() {}
 
   /**
-   * The variables of a task.
+   * The environment variables of a service's tasks.
    *
-   * @param values those with a value
-   * @param hidden names of those that the task does not get, even where its image sets them
+   * @param values the variables that have a value
+   * @param hidden the names of the variables that tasks do not get, even if their image sets them
    */
   record Variables(Map<String, String> values, Set<String> hidden) {
 
@@ -41,7 +45,10 @@ final class EnvironmentReader {
     }
   }
 
-  /** Later files win over earlier ones, and {@code environment} wins over files. */
+  /**
+   * Returns the environment variables of a service. Later entries of {@code env_file} override
+   * earlier ones, and {@code environment} overrides them all.
+   */
   static Variables read(ComposeFields service) {
     Variables variables = new Variables(new LinkedHashMap<>(), new TreeSet<>());
     Value section = service.section();
@@ -72,7 +79,10 @@ final class EnvironmentReader {
     return variables;
   }
 
-  /** Compose reads such a file as it reads {@code .env}, unless its format is raw. */
+  /**
+   * Reads one {@code env_file} entry as {@code docker compose} does: the file has the syntax of
+   * {@code .env}, unless the entry sets {@code format: raw}. Returns null after recording an error.
+   */
   private static @Nullable Map<String, String> ofProject(Value item, Map<String, String> earlier) {
     Reading reading = item.reading();
     ComposeFields fields =
@@ -107,7 +117,8 @@ final class EnvironmentReader {
   }
 
   /**
-   * A variable without a value takes it from the environment of the program that reads the file.
+   * Adds one entry of {@code environment}. An entry without a value takes its value from the
+   * interpolation variables. If it is not set there either, the variable is hidden from the tasks.
    */
   private static void put(Variables variables, Value.Pair pair) {
     if (pair.name().isEmpty()) {

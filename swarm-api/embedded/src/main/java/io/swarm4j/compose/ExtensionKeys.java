@@ -5,11 +5,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where each of our extensions belongs, for a file that misspells one or has it elsewhere. */
+/**
+ * Knows the correct location of each Swarm4J extension key ({@code x-...}), in order to suggest it
+ * when a compose file misspells or misplaces the key.
+ */
 final class ExtensionKeys {
   private static final String PREFIX = "x-";
 
-  /** Full paths within a service, by key: the extensions, and then the keys inside of them. */
+  /**
+   * Maps each extension key, and each key inside an extension, to its full path within a service.
+   */
   private static final Map<String, String> PATHS = new LinkedHashMap<>();
 
   static {
@@ -33,17 +38,23 @@ final class ExtensionKeys {
     inside.known().forEach(inner -> PATHS.putIfAbsent(inner, section + key + "." + inner));
   }
 
-  /** Whether a key is one that anybody may define. */
+  /**
+   * Returns whether the key begins with {@code x-}, the prefix that compose files reserve for
+   * custom keys.
+   */
   static boolean isExtension(String key) {
     return key.startsWith(PREFIX);
   }
 
-  /** Whether a key probably means an extension, such as {@code x-hold}. */
+  /**
+   * Returns whether {@code key} is equal to, or a likely misspelling of, the given extension key,
+   * such as {@code x-hold}.
+   */
   static boolean means(String key, String extension) {
     return nearest(key).filter(extension::equals).isPresent();
   }
 
-  /** The path of what a key probably means, where its section does not know it. */
+  /** Returns the full path of the extension key that the user probably meant by an unknown key. */
   static Optional<String> meant(String key) {
     return nearest(key).map(PATHS::get);
   }

@@ -18,27 +18,42 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what a swarm can do and compose files have no keys for: keys that begin with x-. */
+/**
+ * Reads the {@code x-} keys with which a compose file configures Swarm4J features that the Compose
+ * format has no keys for.
+ */
 final class ExtensionReader {
-  /** Of a grant: what a new version does to running tasks. */
+  /**
+   * The key, in a service's secret or config entry, that sets how a new version of the secret or
+   * config affects running tasks.
+   */
   static final String ON_CHANGE = "x-on-change";
 
-  /** Of {@code update_config}: the longest time without progress. */
+  /** The key in {@code update_config} that sets how long an update may go without progress. */
   static final String PROGRESS_DEADLINE = "x-progress-deadline";
 
-  /** Of {@code update_config}: what becomes of a failed slot while the roll-out is paused. */
+  /**
+   * The key in {@code update_config} that sets whether a failed task is replaced while the update
+   * is paused.
+   */
   static final String WHILE_PAUSED = "x-while-paused";
 
-  /** Of {@code update_config}: what a new release waits for. */
+  /**
+   * The key in {@code update_config} that makes a new release wait for jobs, canary tasks or
+   * approval before it rolls out.
+   */
   static final String HOLD = "x-hold";
 
-  /** Of {@code deploy}: what happens to tasks whose node is unreachable. */
+  /** The key in {@code deploy} that sets what happens to tasks whose node is unreachable. */
   static final String ON_DISCONNECT = "x-on-disconnect";
 
-  /** Of {@code deploy}: when a job runs, and with what. */
+  /** The key in {@code deploy} that sets the schedule, parameters and run limits of a job. */
   static final String JOB = "x-job";
 
-  /** Of {@code deploy}: what else a service can say to a swarm. */
+  /**
+   * The key in {@code deploy} that contains Swarm4J's additional placement rules and the service's
+   * priority.
+   */
   static final String SWARM4J = "x-swarm4j";
 
   static final Vocabulary HOLD_KEYS =
@@ -89,7 +104,10 @@ final class ExtensionReader {
     return value.oneOf(PAUSED);
   }
 
-  /** Adds to an update policy what its releases wait for. */
+  /**
+   * Reads the {@code x-hold} section and adds its settings to the update policy. They define the
+   * jobs, canary tasks and approval that a new release waits for.
+   */
   static void hold(ComposeFields update, UpdatePolicyBuilder policy) {
     ComposeFields fields = update.optionalChild(HOLD, HOLD_KEYS);
     fields.ifPresent("before", Value::textsOrOne, policy::before);

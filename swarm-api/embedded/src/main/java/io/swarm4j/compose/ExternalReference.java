@@ -1,22 +1,25 @@
 package io.swarm4j.compose;
 
 /**
- * Something that a stack uses and that must exist before the stack is deployed, because the file
- * calls it external.
+ * A network, secret or config that a compose file declares as {@code external}. The object must
+ * exist before the stack is deployed.
  *
- * @param kind what it is
- * @param name its name in the swarm, without the stack's prefix
- * @param mark where the file defines it
- * @param path the key that does, such as {@code networks.outside}; empty if that is not known
+ * @param kind the type of the object
+ * @param name the object's name in the swarm, which does not get the stack's prefix
+ * @param mark the position of the declaration in the file
+ * @param path the path of the declaration, such as {@code networks.outside}; empty if it is unknown
  */
 public record ExternalReference(Kind kind, String name, Mark mark, String path) {
 
-  /** Of a key that is not known. */
+  /** Creates a reference whose {@link #path} is unknown and therefore empty. */
   public ExternalReference(Kind kind, String name, Mark mark) {
     this(kind, name, mark, "");
   }
 
-  /** What can be external; volumes are not listed because only nodes know them. */
+  /**
+   * The types of external objects. Volumes are not included, because they exist only on nodes and
+   * the managers cannot check them.
+   */
   public enum Kind {
     NETWORK,
     SECRET,

@@ -10,23 +10,29 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the files that a compose file names, relative to its folder and bounded in size. */
+/**
+ * Reads and caches the files that a compose file refers to. Paths are resolved against the compose
+ * file's folder, and the size of each file is limited.
+ */
 final class Files {
   private final @Nullable Path directory;
   private final Map<Path, byte[]> read = new HashMap<>();
 
   /**
-   * @param directory null for a self-contained text, in which no path resolves
+   * Creates a reader that resolves relative paths against {@code directory}.
+   *
+   * @param directory the base folder, or null if the compose text may not refer to any file
    */
   Files(@Nullable Path directory) {
     this.directory = directory == null ? null : directory.toAbsolutePath().normalize();
   }
 
   /**
-   * The absolute form of a path of the compose file.
+   * Converts a path from the compose file to an absolute path.
    *
-   * @param variables say by {@code HOME} what {@code ~} stands for
-   * @throws IllegalArgumentException if it is no path
+   * @param variables the variables, of which {@code HOME} replaces a leading {@code ~}
+   * @throws IllegalArgumentException if the path is malformed, if it needs {@code HOME} and that is
+   *     not set, or if the compose text may not refer to files
    */
   Path resolve(String path, Map<String, String> variables) {
     if (directory == null) {
@@ -49,9 +55,10 @@ final class Files {
   }
 
   /**
-   * The content of a file, at most {@link Limits#FILE_BYTES}.
+   * Returns the content of a file.
    *
-   * @throws IllegalArgumentException if it cannot be read; the message says why
+   * @throws IllegalArgumentException if the file cannot be read or is larger than {@link
+   *     Limits#FILE_BYTES}
    */
   byte[] bytes(Path path) {
     byte[] known = read.get(path);
@@ -75,9 +82,10 @@ final class Files {
   }
 
   /**
-   * The content of a file as {@linkplain TextFile text}, whose parts are yet to be validated.
+   * Returns the content of a file as text. Invalid byte sequences are not rejected here, so the
+   * caller must check the parts that it uses with {@link TextFile#requireValid}.
    *
-   * @throws IllegalArgumentException if it cannot be read or is not text
+   * @throws IllegalArgumentException if the file cannot be read or is binary
    */
   String text(Path path) {
     byte[] bytes = bytes(path);

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code secrets} and {@code configs} of a service, in short and long form. */
+/**
+ * Reads the {@code secrets} and {@code configs} keys of a service, in both the short and the long
+ * syntax.
+ */
 final class GrantReader {
   static final Vocabulary LONG =
       Vocabulary.of("source", "target", "uid", "gid", "mode", ExtensionReader.ON_CHANGE);
@@ -30,7 +33,7 @@ final class GrantReader {
     return read(service.list("configs"), "config", definitions.configs(), ConfigReference::new);
   }
 
-  /** Makes the reference to a secret or config. */
+  /** Creates a {@link SecretReference} or a {@link ConfigReference}. */
   private interface Maker<R> {
     R make(String name, FileTarget file, ChangePolicy onChange);
   }
@@ -63,7 +66,10 @@ final class GrantReader {
     return Placed.all(grants);
   }
 
-  /** Names of a stack carry its prefix, which is what surprises people who created the secret. */
+  /**
+   * Returns the advice for a reference to an undefined secret or config. The advice explains the
+   * stack's name prefix, which often surprises users who have created the secret themselves.
+   */
   private static String hint(Value item, String kind, String source) {
     String stack = item.reading().options().stackName();
     return String.format(
@@ -105,7 +111,10 @@ final class GrantReader {
                     mode == null ? FileTarget.DEFAULT_MODE : mode));
   }
 
-  /** Permission bits; warns of a decimal number that was probably meant to be octal. */
+  /**
+   * Reads a file mode. Warns about a decimal number such as {@code 440}, which was probably meant
+   * to be octal.
+   */
   static @Nullable Integer mode(Value value) {
     return value.parse(
         text -> {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code healthcheck} of a service. */
+/** Reads the {@code healthcheck} section of a service. */
 final class HealthReader {
   static final Vocabulary KEYS =
       Vocabulary.of(
@@ -18,7 +18,10 @@ final class HealthReader {
 
   private HealthReader() {}
 
-  /** A check of the service's own, or other times for that of its image. */
+  /**
+   * The result of reading {@code healthcheck}: either the service's own check, or timing settings
+   * that override those of the image's check.
+   */
   record Health(@Nullable HealthCheck check, @Nullable HealthTimes times) {
     void addTo(ContainerSpecBuilder container) {
       if (check != null) {
@@ -40,7 +43,10 @@ final class HealthReader {
     return check == null ? null : new Health(check, null);
   }
 
-  /** An empty list leaves the check to the image, as if it were not there. */
+  /**
+   * Returns whether the section defines a {@code test}. An empty list counts as absent, so the
+   * image's check is used.
+   */
   private static boolean hasTest(ComposeFields fields) {
     return fields.has("test")
         && !(fields.at("test").node() instanceof Yaml.Sequence list && list.items().isEmpty());
@@ -62,7 +68,10 @@ final class HealthReader {
                     time(fields, "start_interval")));
   }
 
-  /** A time; 0 stands for the default, as if the key were not there. */
+  /**
+   * Reads a duration. Returns null if the key is absent or its value is 0, both of which select the
+   * default.
+   */
   private static @Nullable Duration time(ComposeFields fields, String key) {
     Duration time = fields.duration(key);
     return time == null || time.isZero() ? null : time;
@@ -102,7 +111,7 @@ final class HealthReader {
     }
     List<String> words = test.texts();
     if (words.isEmpty()) {
-      return null; // each was refused
+      return null; // All items were invalid, and their errors have been recorded.
     }
     List<String> rest = words.subList(1, words.size());
     return switch (words.get(0).toUpperCase(Locale.ROOT)) {

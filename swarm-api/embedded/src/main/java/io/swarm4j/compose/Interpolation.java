@@ -9,18 +9,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts the values of variables into a text: {@code $VAR}, {@code ${VAR}}, the forms {@code :-},
- * {@code -}, {@code :?}, {@code ?}, {@code :+} and {@code +}, and {@code $$} for a dollar sign.
+ * Substitutes variables in a text. The supported forms are {@code $VAR}, {@code ${VAR}}, the
+ * modifiers {@code :-}, {@code -}, {@code :?}, {@code ?}, {@code :+} and {@code +}, and {@code $$}
+ * for a literal dollar sign.
  *
- * <p>In a default, which often is the hash of a password, a dollar sign begins a variable only
- * before a brace or the name of a variable that is set; any other stands for itself.
+ * <p>Default values often contain password hashes, which have dollar signs. Inside a default value,
+ * a dollar sign therefore starts a variable only if it is followed by a brace or by the name of a
+ * variable that is set.
  */
 final class Interpolation {
   private static final Pattern NAME = Pattern.compile("[_a-zA-Z][_a-zA-Z0-9]*");
   private static final Pattern USE = Pattern.compile("\\$\\{?(" + NAME + ")");
   private static final int DEEPEST = 16;
 
-  /** Variables have produced more than a whole file may. */
+  /** Thrown when variables expand to more than {@link Limits#PRODUCED} characters. */
   static final class LimitException extends IllegalArgumentException {
     private static final long serialVersionUID = 1L;
 
@@ -54,13 +56,14 @@ final class Interpolation {
   }
 
   /**
-   * Interpolates one text.
+   * Returns the text with its variables substituted.
    *
-   * @param unset is told each variable that is replaced by nothing because it is not set
-   * @param lone is told of each dollar sign that cannot begin a variable, as in {@code ^/a$}, and
-   *     stands for itself unless this refuses it
-   * @throws IllegalArgumentException if a form is malformed or a required variable is not set; the
-   *     message says which
+   * @param unset receives the name of each variable that is replaced by an empty string because it
+   *     is not set
+   * @param lone runs for each dollar sign that cannot start a variable, as in {@code ^/a$}; the
+   *     dollar sign is kept unless this callback throws
+   * @throws IllegalArgumentException if a variable reference is malformed or a required variable is
+   *     not set
    */
   static String apply(
       String text, Map<String, String> variables, Consumer<String> unset, Runnable lone) {
@@ -70,21 +73,27 @@ final class Interpolation {
   }
 
   /**
-   * The same for a text in which a dollar sign that begins no variable stands for itself.
+   * Returns the text with its variables substituted, but keeps {@code $NAME} unchanged if that
+   * variable is not set. A dollar sign that cannot start a variable is kept, too.
    *
-   * @param unset is told each name after a dollar sign that is not set
+   * @param unset receives the name of each referenced variable that is not set
    */
   static String applyLoosely(
       String text, Function<String, @Nullable String> variables, Consumer<String> unset) {
     return new Interpolation(variables, unset, () -> {}, text, true).run(true, false, 0);
   }
 
-  /** The names that follow the dollar signs of a text. */
+  /** Returns the names of all variables that the text may refer to. */
   static Stream<String> names(String text) {
     return USE.matcher(text).results().map(use -> use.group(1));
   }
 
-  /** Reads up to the end, or to the brace that closes the form; evaluates unless not wanted. */
+  /**
+   * Expands the text up to its end or, if {@code inBraces} is set, up to the closing brace.
+   *
+   * @param wanted false if the result is discarded, as for an unused default value; unset variables
+   *     are then not reported
+   */
   private String run(boolean wanted, boolean inBraces, int depth) {
     if (depth > DEEPEST) {
       throw new IllegalArgumentException("variables are nested deeper than " + DEEPEST + " levels");
@@ -163,11 +172,15 @@ final class Interpolation {
       }
       default -> throw malformed();
     }
-    at++; // the closing brace
+    at++; // Skip the closing brace.
     return result;
   }
 
-  /** A variable that is set, or the dollar sign. */
+  /**
+   * Expands {@code $NAME} if that variable is set, and otherwise returns a literal dollar sign.
+   *
+   * @param told whether to report a variable that is not set
+   */
   private String bare(boolean told) {
     Matcher name = NAME.matcher(text).region(at, text.length());
     if (!name.lookingAt()) {

@@ -2,28 +2,39 @@ package io.swarm4j.compose;
 
 import io.swarm4j.text.internal.TextFile;
 
-/** Bounds that keep a hostile or broken file from exhausting the reader. */
+/**
+ * Limits that prevent a malicious or broken compose file from exhausting memory or processor time.
+ */
 final class Limits {
   private Limits() {}
 
-  /** Largest compose file, and largest file that it names, in bytes. */
+  /** The maximum size of a compose file, and of each file that it refers to, in bytes. */
   static final int FILE_BYTES = TextFile.MAX_BYTES;
 
-  /** Deepest nesting of lists and mappings. */
+  /** The maximum nesting depth of lists and mappings. */
   static final int DEPTH = 64;
 
-  /** Most characters and nodes once all aliases are written out. */
+  /**
+   * The maximum size of a YAML document with all aliases expanded, counted as characters plus
+   * nodes.
+   */
   static final long EXPANDED = 16L << 20;
 
-  /** Most characters that variables may produce, and most ports and variables that may result. */
+  /**
+   * The maximum amount of data that reading a file may generate, in characters. Expanded variables
+   * count with their length, and generated objects with {@link #PER_OBJECT} each.
+   */
   static final long PRODUCED = 16L << 20;
 
-  /** What a generated object such as one port of a range counts for against {@link #PRODUCED}. */
+  /**
+   * The number of characters that one generated object, such as one port of a range, counts toward
+   * {@link #PRODUCED}.
+   */
   static final long PER_OBJECT = 64;
 
-  /** Most faults, and most warnings, that are reported. */
+  /** The maximum number of errors, and separately of warnings, that are reported for a file. */
   static final int REPORTS = 100;
 
-  /** Longest part of a refused value that a message repeats. */
+  /** The maximum number of characters of a value that an error message quotes. */
   static final int QUOTED = 80;
 }

@@ -1,11 +1,11 @@
 package io.swarm4j.compose;
 
 /**
- * A place in a file.
+ * A position in a file. Positions are ordered by line and column, regardless of the file.
  *
- * @param file the file as the caller named it
- * @param line line, from 1
- * @param column column, from 1
+ * @param file the name of the file, as the caller gave it
+ * @param line the line number, starting at 1
+ * @param column the column number, starting at 1
  */
 public record Mark(String file, int line, int column) implements Comparable<Mark> {
 

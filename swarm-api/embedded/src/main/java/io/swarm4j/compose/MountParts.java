@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The parts of a mount in short form, between which colons stand; paths may be of Windows. */
+/**
+ * Splits the short mount syntax {@code source:target:options}, whose paths may be Windows paths.
+ */
 final class MountParts {
   private static final Pattern WINDOWS = Pattern.compile("[a-zA-Z]:[\\\\/].*|\\\\\\\\.*");
 
   private MountParts() {}
 
   /**
-   * Splits at colons, but not behind the letter of a drive.
+   * Splits a mount at its colons, except for a colon that follows a Windows drive letter.
    *
-   * @param isVolume whether a single letter at the beginning is the name of a volume
+   * @param isVolume tests whether a single letter at the start is the name of a volume rather than
+   *     a drive letter
    */
   static List<String> split(String text, Predicate<String> isVolume) {
     List<String> parts = new ArrayList<>();
@@ -30,12 +33,12 @@ final class MountParts {
     return parts;
   }
 
-  /** Whether that is an absolute path or a pipe of Windows. */
+  /** Returns whether the path is an absolute Windows path or a Windows named pipe. */
   static boolean isWindows(String path) {
     return WINDOWS.matcher(path).matches();
   }
 
-  /** Whether a source is a path of the host, not the name of a volume. */
+  /** Returns whether the source of a mount is a host path rather than the name of a volume. */
   static boolean isHostPath(String source) {
     return source.startsWith("/")
         || source.startsWith(".")

@@ -15,7 +15,16 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code volumes} of a service in short and long form, and {@code tmpfs}. */
+/**
+ * Reads the mounts of a service from its {@code volumes} key, in both the short and the long
+ * syntax, and from its {@code tmpfs} key.
+ *
+ * <p>Named volumes are looked up in the file's top-level {@link Definitions}, and relative host
+ * paths are made absolute. A mount option that is valid elsewhere but unavailable in a swarm is
+ * dropped with a warning. A completely unknown option of a volume is an error, because a typo such
+ * as {@code r0} would otherwise mount the volume writable. An instance is used for one compose
+ * file, on the thread that reads the file.
+ */
 final class MountReader {
   static final Vocabulary BIND =
       Vocabulary.of("propagation")
@@ -43,7 +52,10 @@ final class MountReader {
   private static final Set<String> WITHOUT_EFFECT =
       Set.of("z", "Z", "cached", "delegated", "consistent");
 
-  /** Options that engines and the mount command know, and that the API of an engine has not. */
+  /**
+   * Mount options that container engines or the {@code mount} command accept, but that the Engine
+   * API cannot express for a service. They are dropped with a warning.
+   */
   private static final Set<String> OF_ENGINES =
       Set.of(
           "exec",
@@ -254,7 +266,7 @@ final class MountReader {
     return words;
   }
 
-  /** {@code /run} or {@code /run:size=64m,mode=1777}. */
+  /** Reads one entry of {@code tmpfs}, such as {@code /run} or {@code /run:size=64m,mode=1777}. */
   private static @Nullable MountBuilder tmpfs(Value item) {
     String text = item.text();
     if (text == null) {

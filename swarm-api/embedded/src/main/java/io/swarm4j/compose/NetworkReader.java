@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a network of the top-level section {@code networks}. */
+/** Reads one network of the top-level {@code networks} section. */
 final class NetworkReader {
   private static final String ENCRYPTED = "encrypted";
   private static final int MAX_SUBNETS = 64;
@@ -124,7 +124,7 @@ final class NetworkReader {
     }
   }
 
-  /** An address; a fault and null if it is none. */
+  /** Reads an IP address. If the value is not an address, records an error and returns null. */
   static @Nullable Ip ip(Value value) {
     String text = value.text();
     return text == null ? null : value.reading().build(Origins.at(value), () -> Ip.parse(text));

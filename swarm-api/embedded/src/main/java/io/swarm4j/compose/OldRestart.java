@@ -8,7 +8,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code restart}, the policy of a single engine, as the docker CLI does for a swarm. */
+/**
+ * Converts the {@code restart} key, which is meant for standalone containers, to a restart policy,
+ * as {@code docker stack deploy} does.
+ */
 final class OldRestart {
   static final String KEY = "restart";
   static final String REMEDY = "restart is not used in swarm mode: use deploy.restart_policy";
@@ -18,9 +21,11 @@ final class OldRestart {
   private OldRestart() {}
 
   /**
-   * The policy that it stands for; null if it stands for none.
+   * Returns the restart policy that corresponds to the value of {@code restart}, or null if the
+   * value has no effect. In both cases a warning recommends {@code deploy.restart_policy}.
    *
-   * @param overruled whether {@code deploy.restart_policy} is there, too
+   * @param overruled whether the service also has {@code deploy.restart_policy}, which takes
+   *     precedence
    */
   static @Nullable RestartPolicy read(Value value, boolean overruled, ServiceMode mode) {
     String written = value.text();

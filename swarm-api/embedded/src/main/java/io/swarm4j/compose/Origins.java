@@ -6,8 +6,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Where in the file the components of a spec come from, so that a fault that the model finds is
- * reported at the line that its author wrote.
+ * Maps the fields of a spec to the positions in the compose file from which they were read. When
+ * the spec's constructor rejects a field, this lets the error be reported at the line that the user
+ * wrote.
  */
 final class Origins {
   private final Value whole;
@@ -18,40 +19,55 @@ final class Origins {
     this.whole = whole;
   }
 
-  /** Everything comes from {@code whole} unless said otherwise. */
+  /**
+   * Creates a mapping in which every field is located at {@code whole} until a more precise
+   * position is added.
+   */
   static Origins at(Value whole) {
     return new Origins(whole);
   }
 
-  /** Whether that is the place of what has no place of its own. */
+  /**
+   * Returns whether the given position is the fallback that is used for fields without a position
+   * of their own.
+   */
   boolean isWhole(Value place) {
     return place == whole;
   }
 
-  /** A component that one value of the file describes. */
+  /** Records that the spec field {@code component} was read from {@code origin}. */
   Origins put(String component, Value origin) {
     components.put(component, () -> origin);
     return this;
   }
 
-  /** A component whose place is made out once it is needed. */
+  /**
+   * Records the position of the spec field {@code component}. The supplier is called only if that
+   * field has an error.
+   */
   Origins put(String component, Supplier<Value> origin) {
     components.put(component, origin);
     return this;
   }
 
-  /** A component that stands under a key of a section. */
+  /** Records that the spec field {@code component} was read from the given key of a section. */
   Origins put(String component, ComposeFields section, String key) {
     return put(component, () -> section.at(key));
   }
 
-  /** A component whose elements come from several values of the file. */
+  /**
+   * Records the position of each element of the list field {@code component}, in the order of the
+   * list.
+   */
   Origins putAll(String component, List<Value> origins) {
     elements.put(component, List.copyOf(origins));
     return this;
   }
 
-  /** The place for a fault path such as {@code ContainerSpec.mounts[1]}. */
+  /**
+   * Returns the position in the file for the path of a validation error, such as {@code
+   * ContainerSpec.mounts[1]}. Falls back to the nearest enclosing field that has a position.
+   */
   Value of(String faultPath) {
     String rest = faultPath.substring(faultPath.indexOf('.') + 1);
     while (true) {

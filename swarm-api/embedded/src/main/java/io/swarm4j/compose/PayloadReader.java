@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the top-level sections {@code secrets} and {@code configs}. */
+/** Reads the definitions in the top-level {@code secrets} and {@code configs} sections. */
 final class PayloadReader {
   private static final String NO_DRIVER = "drivers are not supported; give the content by ";
   static final Vocabulary SECRET =
@@ -36,7 +36,10 @@ final class PayloadReader {
     return read(fields, key, "config", List.of("file", "content", "environment"), ConfigSpec::new);
   }
 
-  /** The constructor that secrets and configs have in common. */
+  /**
+   * Creates a {@link SecretSpec} or a {@link ConfigSpec}, whose constructors have the same
+   * parameters.
+   */
   private interface Maker<T> {
     T make(String name, Map<String, String> labels, Payload data, boolean templated);
   }

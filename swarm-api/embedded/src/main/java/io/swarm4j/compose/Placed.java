@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A spec together with where the file describes it. */
+/** A spec together with the position in the compose file from which it was read. */
 record Placed<T>(T spec, Value at) {
 
   static <T> List<T> specs(List<Placed<T>> placed) {
@@ -16,14 +16,17 @@ record Placed<T>(T spec, Value at) {
     return placed.stream().map(Placed::at).toList();
   }
 
-  /** Adds a spec; the same once more is left out, which loses nothing. */
+  /**
+   * Adds a spec to the map, unless the spec is null. A duplicate is dropped with a warning, or is
+   * an error in strict mode.
+   */
   static <T> void add(Map<T, Value> placed, @Nullable T spec, Value at) {
     if (spec != null && placed.putIfAbsent(spec, at) != null) {
       at.drop(Code.DUPLICATE, "", "the same stands above; remove one");
     }
   }
 
-  /** What has been added, in its order. */
+  /** Converts a map from specs to their positions into a list in the same order. */
   static <T> List<Placed<T>> all(Map<T, Value> placed) {
     return placed.entrySet().stream()
         .map(entry -> new Placed<>(entry.getKey(), entry.getValue()))

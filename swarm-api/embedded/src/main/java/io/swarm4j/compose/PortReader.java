@@ -15,7 +15,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code ports} in short and long form, and {@code expose}. */
+/**
+ * Reads the {@code ports} key of a service, in both the short and the long syntax, and its {@code
+ * expose} key.
+ */
 final class PortReader {
   static final Vocabulary LONG =
       Vocabulary.of("target", "published", "protocol", "mode", "name", "host_ip")
@@ -35,7 +38,7 @@ final class PortReader {
 
   private PortReader() {}
 
-  /** A range of ports, both ends included. */
+  /** An inclusive range of ports. */
   private record Range(int first, int last) {
     int size() {
       return last - first + 1;
@@ -61,7 +64,10 @@ final class PortReader {
     return ports;
   }
 
-  /** Ports of {@code expose}; other protocols than TCP need no announcement. */
+  /**
+   * Returns the TCP ports that are listed under {@code expose}. Ports of other protocols are
+   * ignored, because they need not be declared.
+   */
   static List<Integer> exposed(ComposeFields service) {
     Set<Integer> ports = new LinkedHashSet<>();
     for (Value item : service.list("expose")) {
@@ -109,7 +115,10 @@ final class PortReader {
                     bind));
   }
 
-  /** One published port; the long form has no ranges. */
+  /**
+   * Reads the {@code published} key of the long port syntax, which must be a single port and not a
+   * range.
+   */
   private static @Nullable Integer single(Value value) {
     String text =
         value.parse(

@@ -13,7 +13,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads which program stands for the image of a service. Deployments ignore that key. */
+/**
+ * Reads the {@code x-program} key, which defines the local program that runs in place of a
+ * service's image. Deploying a stack ignores this key.
+ */
 final class ProgramReader {
   static final String KEY = "x-program";
   static final Vocabulary KEYS =
@@ -23,9 +26,9 @@ final class ProgramReader {
   private ProgramReader() {}
 
   /**
-   * The programs of all services, by image.
+   * Returns the programs of all services, keyed by image name.
    *
-   * @throws ComposeException with all faults, if there are any
+   * @throws ComposeException if the file has errors
    */
   static Map<String, Program> read(Yaml root, Reading reading) {
     Map<String, Program> programs = new LinkedHashMap<>();
@@ -98,7 +101,11 @@ final class ProgramReader {
     return name == null ? null : build(value, () -> Program.main(name));
   }
 
-  /** Version 0.3.0 looked in the working directory, which counts if only that has the command. */
+  /**
+   * Resolves a relative command path against the compose file's folder. For compatibility with
+   * Swarm4J 0.3.0, the path stays relative to the working directory if the command exists only
+   * there.
+   */
   private static String besideTheFile(Value at, String command) {
     try {
       Path beside = at.reading().files().resolve(command, at.reading().variables());

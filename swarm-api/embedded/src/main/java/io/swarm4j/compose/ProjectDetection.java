@@ -5,7 +5,9 @@ import java.util.Collection;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Tells a file that was written for {@code docker compose} from a stack file. */
+/**
+ * Detects whether a file was written for {@code docker compose} or for {@code docker stack deploy}.
+ */
 final class ProjectDetection {
   private static final Pattern COMPOSE_NAME =
       Pattern.compile("(.*[/\\\\])?(docker-)?compose([.-][^/\\\\]*)?\\.ya?ml");
@@ -15,10 +17,10 @@ final class ProjectDetection {
   private ProjectDetection() {}
 
   /**
-   * Whether the merged files have Compose's meaning.
+   * Returns whether the merged files should be interpreted as {@code docker compose} does.
    *
-   * @param name that of the first file
-   * @param text that of the first file
+   * @param name the name of the first file
+   * @param text the text of the first file
    */
   static boolean isProject(Meaning meaning, String name, String text, Yaml root) {
     if (meaning != Meaning.DETECTED) {

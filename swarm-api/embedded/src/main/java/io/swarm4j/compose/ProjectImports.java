@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Puts what {@code include} and {@code extends} name in their place. */
+/**
+ * Resolves the {@code include} and {@code extends} keys of a Compose file by merging in the files
+ * and services that they refer to.
+ */
 final class ProjectImports {
   private static final int MAX_DEPTH = 16;
 
@@ -20,7 +23,10 @@ final class ProjectImports {
     this.merge = new YamlMerge(reading::quietly);
   }
 
-  /** A file without those keys. */
+  /**
+   * Returns a copy of the document in which all {@code include} and {@code extends} keys are
+   * resolved and removed.
+   */
   Yaml resolve(Yaml root) {
     return resolve(root, 0);
   }
@@ -80,7 +86,10 @@ final class ProjectImports {
     }
   }
 
-  /** Another file, with its relative paths made absolute; null after a fault. */
+  /**
+   * Reads a referenced compose file and makes its relative paths absolute. Returns null after
+   * recording an error.
+   */
   private @Nullable Yaml load(Value at, int depth) {
     checkDepth(at, depth);
     return at.parse(
@@ -110,7 +119,10 @@ final class ProjectImports {
     return moved;
   }
 
-  /** Changes the items of a list: those in short form, and one key of those in long form. */
+  /**
+   * Applies {@code change} to each item of the list under {@code list}, for the short syntax, and
+   * to the value under {@code key} in each item, for the long syntax.
+   */
   private static Yaml inEach(Yaml node, String list, String key, UnaryOperator<Yaml> change) {
     return under(
         node,

@@ -13,20 +13,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Turns a file with Compose's meaning into the stack file that says the same. */
+/**
+ * Translates a file that was written for {@code docker compose} into an equivalent stack file, so
+ * that {@link StackReader} can read both kinds.
+ */
 final class ProjectTranslation {
   private static final Pattern RESTART =
       Pattern.compile("no|false|always|unless-stopped|on-failure(?::([0-9]{1,9}))?");
 
-  /** An engine restarts a container almost at once. */
+  /**
+   * The restart delay for services with a {@code restart} key. It is short because a Docker Engine
+   * restarts a container almost immediately.
+   */
   private static final String RESTART_DELAY = "500ms";
 
-  /** How often a check is tried while a service starts, unless the file says so. */
+  /**
+   * The interval between health checks while a task starts, unless the file sets {@code
+   * start_interval}.
+   */
   private static final String START_INTERVAL = "500ms";
 
   private static final String DEFAULT_INTERVAL = "30s";
 
-  /** Keys of a service, and where a stack file has them. */
+  /** Pairs of a Compose service key and the path of the equivalent key in a stack file. */
   private static final List<List<String>> MOVED =
       List.of(
           List.of("scale", "deploy.replicas"),
@@ -38,7 +47,7 @@ final class ProjectTranslation {
   private final Map<String, Yaml> services;
   private final Set<String> profiles;
 
-  /** The names by which links call each service. */
+  /** For each service, the aliases that the {@code links} of other services give it. */
   private final Map<String, List<Yaml>> linkNames = new HashMap<>();
 
   private ProjectTranslation(Yaml root, Reading reading) {
@@ -185,7 +194,10 @@ final class ProjectTranslation {
     return null;
   }
 
-  /** Under Compose, a container is also found by its own name, its host name and those of links. */
+  /**
+   * Adds the service's {@code container_name}, {@code hostname} and link names as aliases on all of
+   * its networks, because Compose makes a container resolvable by these names.
+   */
   private Yaml aliases(String name, Yaml service) {
     List<Yaml> names = new ArrayList<>(linkNames.getOrDefault(name, List.of()));
     names.addAll(Tree.items(Tree.get(service, "container_name")));
@@ -209,7 +221,11 @@ final class ProjectTranslation {
         });
   }
 
-  /** An engine lets the first interval pass without a check. Here that time is used to check. */
+  /**
+   * Sets the defaults for {@code start_period} and {@code start_interval} of a health check. A
+   * Docker Engine waits a full interval before the first check. Here the first interval becomes a
+   * start period with frequent checks, so that a task is found healthy sooner.
+   */
   private static Yaml health(Yaml service) {
     Yaml check = Tree.get(service, "healthcheck");
     if (check == null || Tree.get(check, "test") == null) {

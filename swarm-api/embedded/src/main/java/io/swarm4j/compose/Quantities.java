@@ -8,12 +8,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Durations, byte sizes, CPU shares and permission bits as compose files write them.
+ * Parses durations, byte sizes, CPU counts and file modes in the notation of compose files.
  *
- * <p>All methods throw {@link IllegalArgumentException} with what would have been accepted.
+ * <p>For invalid input, all methods throw an {@link IllegalArgumentException} whose message is
+ * meant to follow the quoted value.
  */
 final class Quantities {
-  private static final int MAX_LENGTH = 40; // keeps decimal arithmetic on short numbers
+  private static final int MAX_LENGTH = 40; // This limit keeps the BigDecimal arithmetic cheap.
   private static final Pattern STEP =
       Pattern.compile("([0-9]+(?:\\.[0-9]*)?|\\.[0-9]+)(ns|us|µs|μs|ms|s|m|h)");
   private static final Pattern BYTES =
@@ -25,7 +26,10 @@ final class Quantities {
 
   private Quantities() {}
 
-  /** {@code 1m30s}, {@code 100ms}, {@code 1.5h}; 0 is the only number without a unit. */
+  /**
+   * Parses a duration such as {@code 1m30s}, {@code 100ms} or {@code 1.5h}. Only {@code 0} may omit
+   * the unit.
+   */
   static Duration duration(String text) {
     if (text.equals("0")) {
       return Duration.ZERO;
@@ -65,7 +69,10 @@ final class Quantities {
     };
   }
 
-  /** {@code 50M}, {@code 1gb}, {@code 512k} or plain bytes; units are powers of 1024. */
+  /**
+   * Parses a size such as {@code 50M}, {@code 1gb}, {@code 512k} or a plain number of bytes. The
+   * units are powers of 1024.
+   */
   static long bytes(String text) {
     Matcher match = BYTES.matcher(text);
     require(
@@ -80,7 +87,10 @@ final class Quantities {
     return bytes.setScale(0, RoundingMode.DOWN).longValue();
   }
 
-  /** CPUs as billionths; the decimal number must be a whole number of them, and none is 0. */
+  /**
+   * Parses a number of CPUs with at most nine decimal places, and returns it in billionths of a
+   * CPU. Returns 0 for an empty text.
+   */
   static long nanoCpus(String text) {
     if (text.isEmpty()) {
       return 0;
@@ -95,7 +105,10 @@ final class Quantities {
     return nanos.longValue();
   }
 
-  /** Permission bits: octal with a leading {@code 0} or {@code 0o}, else decimal. */
+  /**
+   * Parses a file mode. The number is octal if it begins with {@code 0} or {@code 0o}, and decimal
+   * otherwise.
+   */
   static int mode(String text) {
     if (OCTAL.matcher(text).matches()) {
       return Integer.parseInt(text.replace("o", ""), 8);

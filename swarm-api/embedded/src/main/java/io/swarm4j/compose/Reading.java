@@ -19,8 +19,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run over one file: collects faults and warnings, knows the variables, and bounds what the
- * file may produce.
+ * The state of one pass over the compose files of a stack. It holds the options and the variables,
+ * collects errors and warnings, and limits the amount of data that the files may generate. Not
+ * thread-safe.
  */
 final class Reading {
   private final ComposeOptions options;
@@ -35,7 +36,11 @@ final class Reading {
   private boolean project;
 
   /**
-   * @param names the compose files as marks call them, in their order
+   * Creates the state for a new pass.
+   *
+   * @param dotEnv the variables from the {@code .env} file, which those in {@code options} override
+   * @param names the names of the compose files, in the order by which errors and warnings are
+   *     sorted
    */
   Reading(ComposeOptions options, Files files, Map<String, String> dotEnv, List<String> names) {
     this.options = options;
@@ -52,7 +57,10 @@ final class Reading {
     return options;
   }
 
-  /** Whether the file has Compose's meaning. */
+  /**
+   * Returns whether the file is interpreted as {@code docker compose} does, rather than as a stack
+   * file.
+   */
   boolean isProject() {
     return project;
   }
@@ -65,12 +73,16 @@ final class Reading {
     return files;
   }
 
-  /** Variables for interpolation. */
+  /** Returns the variables for interpolation. */
   Map<String, String> variables() {
     return variables;
   }
 
-  /** Records a fault; ends the run when there are too many. */
+  /**
+   * Records an error.
+   *
+   * @throws ComposeException if the number of errors has reached {@link Limits#REPORTS}
+   */
   void fault(ComposeFault fault) {
     faults.add(fault);
     faultyPaths.add(fault.path());
@@ -79,24 +91,26 @@ final class Reading {
     }
   }
 
-  /** Records a warning; those beyond the bound are dropped. */
+  /**
+   * Records a warning at the given position, unless {@link Limits#REPORTS} warnings exist already.
+   */
   void warn(Mark mark, String path, String message) {
     warn(new Warning(mark, path, message));
   }
 
-  /** Records a warning; those beyond the bound are dropped. */
+  /** Records a warning, unless {@link Limits#REPORTS} warnings exist already. */
   void warn(Warning warning) {
     if (warnings.size() < Limits.REPORTS) {
       warnings.add(warning);
     }
   }
 
-  /** Whether what is left out or changed is a fault. */
+  /** Returns whether unknown and unsupported settings are errors instead of warnings. */
   boolean strict() {
     return options.strict();
   }
 
-  /** Records something that is left out: a warning, or a fault where the caller is strict. */
+  /** Reports a setting that is ignored. This is a warning, or an error in strict mode. */
   void drop(ComposeFault fault) {
     if (strict()) {
       fault(fault);
@@ -105,7 +119,11 @@ final class Reading {
     }
   }
 
-  /** Counts generated objects against the bound. */
+  /**
+   * Adds to the amount of data that the file has generated.
+   *
+   * @throws ComposeException if the total exceeds {@link Limits#PRODUCED}
+   */
   void spend(Value at, long objects) {
     produced += objects;
     if (produced > Limits.PRODUCED) {
@@ -114,7 +132,10 @@ final class Reading {
     }
   }
 
-  /** Puts the values of variables into a scalar; a fault and null if it is malformed. */
+  /**
+   * Substitutes the variables in a scalar. If a reference is malformed or a required variable is
+   * not set, records an error and returns null.
+   */
   @Nullable String interpolate(Value at, String raw) {
     try {
       String text =
@@ -141,7 +162,10 @@ final class Reading {
     }
   }
 
-  /** Remembers the variables in a scalar, whose values messages about it must not quote. */
+  /**
+   * Records which variables the scalar at {@code path} uses, so that their values can be redacted
+   * from messages. Keys whose values are safe to show, such as {@code image}, are exempt.
+   */
   private void filledIn(String path, String raw) {
     if (!Disclosure.showsComposeKey(path)) {
       Interpolation.names(raw)
@@ -150,7 +174,10 @@ final class Reading {
     }
   }
 
-  /** Knows the variables that were filled in at a key, above it or below it. */
+  /**
+   * Returns a redactor that hides the values of the variables that were substituted at the given
+   * path, at its ancestors or at its descendants.
+   */
   private Redactor redactor(String path) {
     Set<String> names = new TreeSet<>();
     hidden.forEach(
@@ -188,10 +215,14 @@ final class Reading {
         "a dollar sign that begins no variable stands for itself; write $$ to say so");
   }
 
-  /** The same without a word; a text that is malformed stays as it is. */
+  /**
+   * Substitutes the variables in a text without recording errors or warnings. Returns a malformed
+   * text unchanged.
+   */
   String quietly(String raw) {
     if (produced > Limits.PRODUCED) {
-      return raw; // the next value that is read refuses the file
+      // The size limit is exceeded. The error is reported when the file next generates data.
+      return raw;
     }
     try {
       String text = Interpolation.apply(raw, variables, unset -> {}, () -> {});
@@ -206,9 +237,10 @@ final class Reading {
   }
 
   /**
-   * Builds a spec, and reports what the model refuses at the places in {@code origins}.
+   * Builds a spec, and records each of its validation errors at the position that {@code origins}
+   * gives for the invalid field.
    *
-   * @return null if it was refused
+   * @return the spec, or null if it is invalid
    */
   <T> @Nullable T build(Origins origins, Supplier<T> supplier) {
     try {
@@ -222,7 +254,7 @@ final class Reading {
   private void report(Origins origins, Fault fault) {
     Value at = origins.of(fault.path());
     if (origins.isWhole(at) ? faultyPaths.contains(at.path()) : isFaulty(at.path())) {
-      return; // the model only repeats what the reader has said more clearly
+      return; // The reader has already recorded a more specific error for this position.
     }
     String value = "'" + Value.shorten(fault.value()) + "'" + at.written(fault.value());
     String message =
@@ -235,22 +267,27 @@ final class Reading {
     at.fault(fault.code(), fault.value(), message);
   }
 
-  /** Whether a fault was found at a path or below it. */
+  /** Returns whether an error has been recorded at the given path or below it. */
   boolean isFaulty(String path) {
     return faultyPaths.stream().anyMatch(faulty -> isWithin(faulty, path));
   }
 
-  /** How many faults the run has found so far. */
+  /** Returns the number of errors that have been recorded so far. */
   int faultCount() {
     return faults.size();
   }
 
-  /** All faults in the order of the file, which was not read to its end. */
+  /** Returns an exception with all errors so far, for aborting before the end of the file. */
   private ComposeException exception() {
     return exception(null, List.of());
   }
 
-  /** All faults in the order of the file; see {@link ComposeException} for what else it knows. */
+  /**
+   * Returns an exception with all errors, redacted and sorted by position.
+   *
+   * @param rest the valid part of the stack, or null if the file was not read to the end
+   * @param refused the full names of the invalid services that are missing from {@code rest}
+   */
   ComposeException exception(@Nullable Stack rest, List<String> refused) {
     List<ComposeFault> ordered = new ArrayList<>(faults);
     ordered.replaceAll(this::redacted);
@@ -258,7 +295,7 @@ final class Reading {
     return new ComposeException(ordered, rest, refused);
   }
 
-  /** All warnings in the order of the file. */
+  /** Returns all warnings, redacted and sorted by position. */
   List<Warning> warnings() {
     List<Warning> ordered = new ArrayList<>(warnings);
     ordered.replaceAll(

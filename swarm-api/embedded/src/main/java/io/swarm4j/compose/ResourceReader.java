@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Reads {@code deploy.resources} of a service, and its keys for swapping. */
+/**
+ * Reads the {@code deploy.resources}, {@code memswap_limit} and {@code mem_swappiness} keys of a
+ * service.
+ */
 final class ResourceReader {
   static final Vocabulary LIMITS = Vocabulary.of("cpus", "memory", "pids");
   static final Vocabulary RESERVATIONS =
@@ -39,7 +42,10 @@ final class ResourceReader {
     return (int) Double.parseDouble(text);
   }
 
-  /** In a compose file the limit counts memory and swap space together, and 0 means none is set. */
+  /**
+   * Converts {@code memswap_limit}, which counts memory and swap together, to the amount of swap
+   * alone. Returns null for 0, which means that no limit is set. The value -1 means unlimited swap.
+   */
   private static @Nullable Long swapBytes(Value value, String text, long memory) {
     long total = text.equals("-1") ? ResourceRequirements.UNLIMITED_SWAP : value.bytes(text);
     if (total == 0) {

@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the rules of placement under {@code x-swarm4j} of {@code deploy}, and those that stand in
- * labels.
+ * Reads Swarm4J's additional placement rules of a service from {@code deploy.x-swarm4j} and from
+ * the service's labels.
  */
 final class RuleReader {
   static final Vocabulary KEYS = Vocabulary.of("near", "apart", "topology", "prefer", "priority");
@@ -27,7 +27,10 @@ final class RuleReader {
   private final int priority;
 
   /**
-   * @param fullName gives the name in the swarm of a service of this file, and leaves others
+   * Reads the rules under {@code x-swarm4j}.
+   *
+   * @param fullName adds the stack's prefix to the name of a service of this file, and returns
+   *     other names unchanged
    */
   RuleReader(ComposeFields deploy, UnaryOperator<String> fullName) {
     this.deploy = deploy;
@@ -65,7 +68,10 @@ final class RuleReader {
     }
   }
 
-  /** Adds the rules to a placement. */
+  /**
+   * Returns a copy of the placement with the rules from {@code x-swarm4j} and from the labels
+   * added.
+   */
   Placement addTo(Placement placement) {
     Origins origins =
         Origins.at(deploy.at(ExtensionReader.SWARM4J))
@@ -98,7 +104,10 @@ final class RuleReader {
     return labelled == null ? known : labelled;
   }
 
-  /** Tells where the rules stand, for faults of the whole service. */
+  /**
+   * Adds the positions of the rules to {@code origins}, so that errors that the whole service spec
+   * finds in a rule are reported at that rule.
+   */
   void locate(Origins origins) {
     origins
         .putAll("task.placement.affinities", Placed.places(affinities))

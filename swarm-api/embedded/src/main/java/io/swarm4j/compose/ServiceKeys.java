@@ -1,6 +1,9 @@
 package io.swarm4j.compose;
 
-/** The keys of a service, and what to do instead of those that a swarm does not have. */
+/**
+ * Declares the keys of a service, and the advice for each Compose key that a swarm does not
+ * support.
+ */
 final class ServiceKeys {
   static final String NO_EXTENDS =
       "extends is not supported: use an anchor (&name) and a merge key (<<)";

@@ -27,14 +27,23 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a service of the top-level section {@code services}. */
+/**
+ * Reads the services of the top-level {@code services} section, one at a time, and collects the
+ * dependencies between them.
+ */
 final class ServiceReader {
   static final Vocabulary LOGGING = Vocabulary.of("driver", "options");
 
-  /** Stands for what was refused, so that the model still judges the rest; it is never used. */
+  /**
+   * A placeholder for an invalid name or image, which lets validation continue with the rest of the
+   * service. The placeholder is never deployed.
+   */
   private static final String REFUSED = "refused";
 
-  /** Under Compose, a container has its name before it is healthy. */
+  /**
+   * The label that makes tasks resolvable by name before they are healthy, as containers are under
+   * {@code docker compose}.
+   */
   private static final String NAMED_MEMBERS = "swarm4j.dns.members";
 
   private static final RestartPolicy NO_RESTART =
@@ -43,7 +52,10 @@ final class ServiceReader {
           .delay(Duration.ZERO)
           .build();
 
-  /** An extension: the dependency ends after the service that needs it. */
+  /**
+   * The extension key in {@code depends_on} that makes a dependency stop after the dependent
+   * service when the stack is removed.
+   */
   static final String STOP_IN_REVERSE = "x-stop-in-reverse";
 
   static final Vocabulary DEPENDENCY =
@@ -64,7 +76,9 @@ final class ServiceReader {
   private final AttachmentReader attachments;
 
   /**
-   * @param names short names of all services of the file
+   * Creates a reader for the services of one compose file.
+   *
+   * @param names the names of all services in the file, without the stack's prefix
    */
   ServiceReader(Definitions definitions, Set<String> names) {
     this.names = names;
@@ -72,19 +86,19 @@ final class ServiceReader {
     attachments = new AttachmentReader(definitions);
   }
 
-  /** Which of the services read so far waits for which. */
+  /** Returns the dependencies between the services that have been read so far. */
   StartOrder startOrder() {
     return startOrder;
   }
 
-  /** Names in the swarm of those of which nothing can be said further. */
+  /** Returns the full names of the services for which {@link #read} has returned null. */
   List<String> refused() {
     return refused;
   }
 
   /**
-   * The spec, without what was refused of it; null if that leaves nothing. What was refused is a
-   * fault.
+   * Reads one service and records its errors. Returns the spec without its invalid parts, or null
+   * if the errors leave no usable spec.
    */
   @Nullable ServiceSpec read(Value section, String shortName) {
     ComposeFields service = ComposeFields.of(section, KEYS);
@@ -208,7 +222,7 @@ final class ServiceReader {
   private static EndpointSpec endpoint(ComposeFields service, ComposeFields deploy) {
     EndpointSpec.EndpointMode mode = DeployReader.endpointMode(deploy);
     List<Placed<PortSpec>> ports = PortReader.published(service);
-    // the model numbers only the ports that have a fixed number
+    // The indexes in EndpointSpec's errors count only the ports that have a fixed published port.
     List<Value> fixed =
         ports.stream().filter(port -> port.spec().published() != 0).map(Placed::at).toList();
     Origins origins = Origins.at(service.at("ports")).putAll("ports", fixed);

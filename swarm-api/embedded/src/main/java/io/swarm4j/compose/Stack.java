@@ -7,16 +7,21 @@ import io.swarm4j.model.ServiceSpec;
 import java.util.List;
 
 /**
- * What a compose file asks for, as specs that a swarm takes: names carry the stack's prefix, and
- * everything is labelled with the stack's name.
+ * The content of a compose file, as specs that can be deployed to a swarm. {@link ComposeFile}
+ * creates instances.
  *
- * @param name name of the stack
- * @param services services in the order of the file
- * @param networks networks that services use and the stack owns, the default network first
- * @param secrets secrets that the stack owns
- * @param configs configs that the stack owns
- * @param externals what services use and must exist already
- * @param warnings what was accepted with a doubt, in the order of the file
+ * <p>The names in the specs have the stack's prefix, unless the file sets a name explicitly, and
+ * every spec has the label {@link #NAMESPACE_LABEL}.
+ *
+ * @param name the name of the stack
+ * @param services the services, in the order of the file
+ * @param networks the networks that the stack owns and that its services use, with the default
+ *     network first
+ * @param secrets the secrets that the stack owns
+ * @param configs the configs that the stack owns
+ * @param externals the external networks, secrets and configs that the services use, which must
+ *     already exist
+ * @param warnings the warnings about the file, sorted by position
  */
 public record Stack(
     String name,
@@ -27,10 +32,15 @@ public record Stack(
     List<ExternalReference> externals,
     List<Warning> warnings) {
 
-  /** Label that names the stack on everything that belongs to one, as Docker has it. */
+  /**
+   * The label whose value is the name of the stack that owns an object. Docker uses the same label.
+   */
   public static final String NAMESPACE_LABEL = "com.docker.stack.namespace";
 
-  /** Label of a service that keeps the image as the file names it, before any digest is added. */
+  /**
+   * The service label whose value is the image as it is written in the compose file, before it is
+   * pinned to a digest.
+   */
   public static final String IMAGE_LABEL = "com.docker.stack.image";
 
   public Stack {
@@ -42,7 +52,7 @@ public record Stack(
     warnings = List.copyOf(warnings);
   }
 
-  /** Names of the external objects of one kind, in the order of the file. */
+  /** Returns the names of the external objects of the given kind, in the order of the file. */
   public List<String> externalNames(ExternalReference.Kind kind) {
     return externals.stream()
         .filter(external -> external.kind() == kind)

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Reads the top level of a compose file. */
+/** Reads the top level of a compose file and assembles the {@link Stack}. */
 final class StackReader {
   private static final String NEWEST = "3.13";
   private static final String BUNDLE =
@@ -29,9 +29,9 @@ final class StackReader {
   private StackReader() {}
 
   /**
-   * Reads the whole file.
+   * Reads a whole compose file into a stack.
    *
-   * @throws ComposeException with all faults, if there are any
+   * @throws ComposeException if the file has errors
    */
   static Stack read(Yaml root, Reading reading) {
     ComposeFields file = ComposeFields.of(new Value(reading, root, ""), KEYS);

@@ -20,21 +20,26 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Which service of a file waits for which, refused ones included; by short name. */
+/**
+ * The {@code depends_on} graph of a compose file, including its invalid services. Services are
+ * identified by their names without the stack's prefix.
+ */
 final class StartOrder {
   private final Map<String, List<String>> waits = new LinkedHashMap<>();
   private final Map<String, Value> places = new HashMap<>();
 
-  /** Notes that a service waits for another. */
+  /** Records that {@code service} depends on the service {@code wanted}. */
   void add(String service, String wanted, Value at) {
     waits.computeIfAbsent(service, key -> new ArrayList<>()).add(wanted);
     places.putIfAbsent(service, at);
   }
 
   /**
-   * Tells of waits that could not end, and takes those out of the specs that go round in circles.
+   * Checks the dependencies and adjusts the specs in place. Reports and removes cyclic
+   * dependencies, warns about dependencies on services without replicas, and sets the default
+   * restart policy of services whose completion is awaited.
    *
-   * @param services by short name
+   * @param services the specs, keyed by service name without the stack's prefix
    */
   void settle(Map<String, ServiceSpec> services) {
     runOnce(services);
@@ -57,7 +62,10 @@ final class StartOrder {
                 .forEach(name -> tellOfNoTasks(service, name)));
   }
 
-  /** A service whose completion is awaited is not started again after it, unless it says so. */
+  /**
+   * Makes each service whose completion another service awaits restart only on failure, unless it
+   * is a job or has its own restart policy.
+   */
   private static void runOnce(Map<String, ServiceSpec> services) {
     Set<String> awaited =
         services.values().stream()
@@ -112,7 +120,9 @@ final class StartOrder {
     return spec.withTask(spec.task().withDependsOn(kept));
   }
 
-  /** The services that are on a cycle, or between two. */
+  /**
+   * Returns the services that are part of a dependency cycle or lie on a path between two cycles.
+   */
   private Set<String> circular() {
     Map<String, List<String>> wanted = trimmed(waits);
     Map<String, List<String>> reversed = new LinkedHashMap<>();
@@ -128,7 +138,10 @@ final class StartOrder {
     return circular;
   }
 
-  /** The part of a graph from which there is no way to an end. */
+  /**
+   * Returns the subgraph of the nodes from which a cycle can be reached. It is computed by
+   * repeatedly removing the nodes without outgoing edges.
+   */
   private static Map<String, List<String>> trimmed(Map<String, List<String>> graph) {
     Map<String, Integer> open = new HashMap<>();
     Map<String, List<String>> sources = new HashMap<>();

@@ -8,13 +8,13 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks into YAML, and makes changed copies of it. What has another shape than expected is left as
- * it is, for the readers to report.
+ * Helpers that query YAML nodes and create modified copies of them. A node of an unexpected type is
+ * left unchanged, so that the readers can report it later.
  */
 final class Tree {
   private Tree() {}
 
-  /** The entries of a mapping; none of anything else. */
+  /** Returns the entries of a mapping, or an empty map if the node is not a mapping. */
   static Map<String, Yaml> entries(@Nullable Yaml node) {
     Map<String, Yaml> entries = new LinkedHashMap<>();
     if (node instanceof Yaml.Mapping mapping) {
@@ -23,7 +23,10 @@ final class Tree {
     return entries;
   }
 
-  /** The items of a list, or anything else as a list of one. */
+  /**
+   * Returns the items of a list. Any other node is returned as a list of one item, and an absent or
+   * null node as an empty list.
+   */
   static List<Yaml> items(@Nullable Yaml node) {
     if (node instanceof Yaml.Sequence sequence) {
       return sequence.items();
@@ -31,7 +34,7 @@ final class Tree {
     return node == null || isNull(node) ? List.of() : List.of(node);
   }
 
-  /** What stands under a path of keys. */
+  /** Returns the node at the given path of keys, or null if there is none. */
   static @Nullable Yaml get(@Nullable Yaml node, String... path) {
     Yaml found = node;
     for (String key : path) {
@@ -41,12 +44,18 @@ final class Tree {
     return found;
   }
 
-  /** The text under a path of keys as it is written; empty if there is none. */
+  /**
+   * Returns the scalar at the given path of keys without substituting variables, or an empty string
+   * if there is no such scalar.
+   */
   static String text(@Nullable Yaml node, String... path) {
     return get(node, path) instanceof Yaml.Scalar scalar && !scalar.isNull() ? scalar.text() : "";
   }
 
-  /** The same with a value under a path of keys. */
+  /**
+   * Returns a copy of {@code node} with {@code value} at the given path of keys. Missing mappings
+   * along the path are created.
+   */
   static Yaml with(Yaml node, Yaml value, String... path) {
     if (path.length == 0) {
       return value;
@@ -65,7 +74,10 @@ final class Tree {
     return new Yaml.Mapping(mapping.mark(), entries, mapping.weight());
   }
 
-  /** The same, unless something stands there already. */
+  /**
+   * Returns a copy of {@code node} with {@code value} at the given path of keys, or the node itself
+   * if that path exists already.
+   */
   static Yaml withDefault(Yaml node, Yaml value, String... path) {
     return get(node, path) == null ? with(node, value, path) : node;
   }
@@ -79,7 +91,10 @@ final class Tree {
     return new Yaml.Mapping(mapping.mark(), entries, mapping.weight());
   }
 
-  /** The same with each entry of the mapping under a key changed; null takes an entry away. */
+  /**
+   * Returns a copy of {@code node} in which {@code change} has been applied to each entry of the
+   * mapping under {@code key}. An entry is removed if {@code change} returns null.
+   */
   static Yaml withEach(Yaml node, String key, BiFunction<String, Yaml, @Nullable Yaml> change) {
     if (!(get(node, key) instanceof Yaml.Mapping section)) {
       return node;
@@ -95,7 +110,10 @@ final class Tree {
     return with(node, new Yaml.Mapping(section.mark(), entries, section.weight()), key);
   }
 
-  /** A list of names as a mapping from them to nothing; anything else as it is. */
+  /**
+   * Converts a list of names to a mapping that has these names as keys and no values. Any other
+   * node is returned unchanged.
+   */
   static Yaml byName(Yaml node) {
     if (!(node instanceof Yaml.Sequence names)) {
       return node;

@@ -17,10 +17,13 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the file together with its key path; converts what stands there.
+ * A YAML node of a compose file together with its position and its key path, such as {@code
+ * services.web.ports[1]}. The methods convert the node to strings, numbers, lists and mappings, and
+ * substitute variables while doing so.
  *
- * <p>A conversion that fails records a fault and returns null or nothing, so that reading continues
- * and finds the other faults.
+ * <p>A conversion that fails does not throw. It records an error in the {@link Reading} and returns
+ * null or an empty collection, so that one pass finds all errors of a file. In return, callers must
+ * handle null results. A value is used only on the thread that reads the file.
  */
 record Value(Reading reading, Yaml node, Mark mark, String path) {
   private static final Pattern WHOLE_NUMBER = Pattern.compile("([+-]?[0-9]{1,18})(?:\\.0*)?");
@@ -29,7 +32,11 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     this(reading, node, node.mark(), path);
   }
 
-  /** One pair of a mapping, or of a list of {@code NAME=value}; the text is null without value. */
+  /**
+   * An entry of a mapping or of a list of {@code NAME=value} strings.
+   *
+   * @param text the entry's value, or null if it has only a name
+   */
   record Pair(String name, @Nullable String text, Value at) {}
 
   boolean isNull() {
@@ -44,22 +51,25 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return node instanceof Yaml.Mapping;
   }
 
-  /** Records that something is wrong here. */
+  /** Records an error at this value's position. */
   void fault(Code code, String value, String message) {
     reading.fault(new ComposeFault(mark, code, path, value, message));
   }
 
-  /** Records that this is left out: a warning, or a fault where the caller is strict. */
+  /** Reports that this value is ignored. This is a warning, or an error in strict mode. */
   void drop(Code code, String value, String message) {
     reading.drop(new ComposeFault(mark, code, path, value, message));
   }
 
-  /** Records that something is doubtful here. */
+  /** Records a warning at this value's position. */
   void warn(String message) {
     reading.warn(mark, path, message);
   }
 
-  /** The text of a single value with its variables filled in; its quotes do not matter. */
+  /**
+   * Returns this scalar's text with its variables substituted, regardless of whether it was quoted.
+   * If this is not a scalar or the substitution fails, records an error and returns null.
+   */
   @Nullable String text() {
     if (isScalar()) {
       return reading.interpolate(this, ((Yaml.Scalar) node).text());
@@ -80,18 +90,24 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
         });
   }
 
-  /** The same; null if it is empty, as where a variable is not set. */
+  /**
+   * Returns this scalar's {@linkplain #text text}, or null if it is empty, for example because a
+   * variable is not set.
+   */
   @Nullable String textIfAny() {
     String text = text();
     return text == null || text.isEmpty() ? null : text;
   }
 
-  /** A whole number that must not be negative nor beyond {@code most}. */
+  /** Reads an integer from 0 to {@code most}, inclusive. Returns null after recording an error. */
   @Nullable Integer count(int most) {
     return within(0, most);
   }
 
-  /** A whole number between two others, which belong to the range. */
+  /**
+   * Reads an integer from {@code least} to {@code most}, inclusive. Returns null after recording an
+   * error.
+   */
   @Nullable Integer within(int least, int most) {
     return parse(
         text -> {
@@ -106,12 +122,20 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
         });
   }
 
-  /** A size, in bytes. */
+  /**
+   * Reads a size such as {@code 50M} and returns it in bytes. Returns null after recording an
+   * error.
+   */
   @Nullable Long bytes() {
     return parse(this::bytes);
   }
 
-  /** A size that is a part of this value. */
+  /**
+   * Parses a size that was taken from this value and returns it in bytes. Warns if the number is
+   * ambiguous, as {@code 1.000m} is.
+   *
+   * @throws IllegalArgumentException if the text is not a size
+   */
   long bytes(String text) {
     long bytes = Quantities.bytes(text);
     warnIfAmbiguous(text);
@@ -146,12 +170,18 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return parse(Quantities::duration);
   }
 
-  /** The same; null if the text is empty, as where a variable is not set. */
+  /**
+   * Looks up this value in {@code words} as {@link #oneOf} does, but returns null without an error
+   * if the text is empty, for example because a variable is not set.
+   */
   <T> @Nullable T oneOfIfAny(Map<String, T> words) {
     return textIfAny() == null ? null : oneOf(words);
   }
 
-  /** One of the given words, which map to what they stand for; their case does not matter. */
+  /**
+   * Looks up this value's text in {@code words}, ignoring case, and returns the mapped value. If
+   * the text is not one of the keys, records an error and returns null.
+   */
   <T> @Nullable T oneOf(Map<String, T> words) {
     return parse(
         text -> {
@@ -168,12 +198,20 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
         });
   }
 
-  /** A text converted by {@code parser}, whose refusal says what is wrong with it. */
+  /**
+   * Converts this value's text with {@code parser}. If the parser throws an {@link
+   * IllegalArgumentException}, records an error that consists of the quoted text and the
+   * exception's message, and returns null.
+   */
   <T> @Nullable T parse(Function<String, T> parser) {
     return parse(parser, this::fault);
   }
 
-  /** The same for what a task does without: if it is refused, it is left out. */
+  /**
+   * Converts this value's text with {@code parser}, for a setting that a task can run without. If
+   * the parser rejects the text, reports the setting as {@linkplain #drop dropped} and returns
+   * null.
+   */
   <T> @Nullable T parseOrDrop(Function<String, T> parser) {
     return parse(parser, this::drop);
   }
@@ -194,12 +232,15 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     }
   }
 
-  /** What becomes of a refusal. */
+  /** Reports a value that a parser has rejected, either as an error or as a dropped setting. */
   private interface Report {
     void tell(Code code, String value, String message);
   }
 
-  /** How a text is written in the file, if variables made it a different one. */
+  /**
+   * Returns a suffix such as {@code (written as '$PORT')} for an error message about {@code text},
+   * or an empty string if variable substitution did not change the text.
+   */
   String written(String text) {
     return node instanceof Yaml.Scalar scalar
             && scalar.text().indexOf('$') >= 0
@@ -208,7 +249,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
         : "";
   }
 
-  /** The elements of a list; a fault and nothing if it is none. */
+  /**
+   * Returns the elements of this list. If this is not a list, records an error and returns an empty
+   * list.
+   */
   List<Value> list() {
     if (!(node instanceof Yaml.Sequence sequence)) {
       expected("a list");
@@ -221,17 +265,23 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return items;
   }
 
-  /** The elements of a list, or a single value as a list of one. */
+  /** Returns the elements of this list, or a list of just this value if it is a scalar. */
   List<Value> listOrOne() {
     return isScalar() ? List.of(this) : list();
   }
 
-  /** The texts of a list; elements that are none are left out with a fault. */
+  /**
+   * Returns the texts of this list's elements. An element that is not a valid scalar is recorded as
+   * an error and omitted.
+   */
   List<String> texts() {
     return present(list());
   }
 
-  /** The texts of a list or of a single value. */
+  /**
+   * Returns the texts of this list's elements, or a list of just this value's text if it is a
+   * scalar.
+   */
   List<String> textsOrOne() {
     return present(listOrOne());
   }
@@ -247,7 +297,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return texts;
   }
 
-  /** The values of a mapping with free keys, in the order of the file. */
+  /**
+   * Returns the entries of this mapping in the order of the file, without checking the keys. If
+   * this is not a mapping, records an error and returns an empty map.
+   */
   Map<String, Value> mapping() {
     if (!(node instanceof Yaml.Mapping mapping)) {
       expected("a mapping");
@@ -258,7 +311,12 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return values;
   }
 
-  /** A list of names or a mapping by name; a name that stands twice in the list is a fault. */
+  /**
+   * Reads a list of names, or a mapping whose keys are names, and returns the values by name. A
+   * name that occurs twice in the list is an error.
+   *
+   * @param kind the word that error messages use for the named objects, such as {@code network}
+   */
   Map<String, Value> named(String kind) {
     if (!(node instanceof Yaml.Sequence)) {
       return mapping();
@@ -273,18 +331,24 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return named;
   }
 
-  /** The value under a key of a mapping, at the place of the key. */
+  /**
+   * Returns the value of an entry of this mapping. A scalar keeps its own position, and a list or
+   * mapping gets the position of its key.
+   */
   Value child(String key, Yaml.Entry entry) {
     Mark where = entry.value() instanceof Yaml.Scalar ? entry.value().mark() : entry.mark();
     return new Value(reading, entry.value(), where, under(key));
   }
 
-  /** The path of a key below this value. */
+  /** Returns the key path of the child with the given key. */
   String under(String key) {
     return path.isEmpty() ? key : path + "." + key;
   }
 
-  /** A mapping, or a list of {@code NAME=value} or {@code NAME}. */
+  /**
+   * Reads the entries of a mapping, or of a list whose items have the form {@code NAME=value} or
+   * {@code NAME}.
+   */
   List<Pair> pairs() {
     List<Pair> pairs = new ArrayList<>();
     if (node instanceof Yaml.Sequence) {
@@ -312,7 +376,10 @@ record Value(Reading reading, Yaml node, Mark mark, String path) {
     return pairs;
   }
 
-  /** The same as a map, with the empty string where there is no value; the last of equals wins. */
+  /**
+   * Reads a mapping or a list of {@code NAME=value} into a map. A name without a value maps to the
+   * empty string. If a name occurs several times, the last value is used.
+   */
   Map<String, String> textMap() {
     Map<String, String> map = new LinkedHashMap<>();
     pairs().forEach(pair -> map.put(pair.name(), pair.text() == null ? "" : pair.text()));

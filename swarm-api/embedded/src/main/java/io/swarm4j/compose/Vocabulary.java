@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one kind of section: those that are read, and those that are refused with advice. */
+/**
+ * Declares the keys of one kind of section in a compose file: the keys that are read, and the
+ * unsupported keys together with advice for the user.
+ */
 final class Vocabulary {
   private final Set<String> known = new LinkedHashSet<>();
   private final Map<String, String> refused = new LinkedHashMap<>();
@@ -25,36 +28,48 @@ final class Vocabulary {
     known.addAll(List.of(keys));
   }
 
-  /** The keys that are read. */
+  /** Creates a vocabulary in which the given keys are supported. */
   static Vocabulary of(String... keys) {
     return new Vocabulary(keys);
   }
 
-  /** A key that other programs know, and what to do instead. */
+  /**
+   * Declares a key that other tools accept but Swarm4J does not, with the advice to show when a
+   * file uses it.
+   */
   Vocabulary refuse(String key, String remedy) {
     refused.put(key, remedy);
     return this;
   }
 
-  /** A key that other programs write by default, and that asks for nothing. */
+  /**
+   * Declares an unsupported key that other tools write by default and whose omission is harmless.
+   * The key is ignored silently, but is an error in strict mode.
+   */
   Vocabulary skip(String key, String remedy) {
     harmless.add(key);
     return refuse(key, remedy);
   }
 
-  /** A key that is read as what should stand in its place, unless the caller is strict. */
+  /**
+   * Declares a key that the reader converts to its swarm equivalent. In strict mode, the key is an
+   * error with the given advice instead.
+   */
   Vocabulary translate(String key, String remedy) {
     translated.add(key);
     return refuse(key, remedy);
   }
 
-  /** Keys of the Compose specification for which a swarm has nothing. */
+  /** Declares keys of the Compose specification that have no equivalent in a swarm. */
   Vocabulary unsupported(String... keys) {
     unsupported.addAll(List.of(keys));
     return this;
   }
 
-  /** A key that belongs here, and is no part of the stack. */
+  /**
+   * Declares an extension key that is valid in this section but is read separately from the stack,
+   * as {@code x-program} is.
+   */
   Vocabulary readElsewhere(String key) {
     readElsewhere.add(key);
     return this;
@@ -64,14 +79,17 @@ final class Vocabulary {
     return readElsewhere.contains(key);
   }
 
-  /** What to do instead of a key that other programs know; null for any other key. */
+  /** Returns the advice for a key that is declared as unsupported, or null for any other key. */
   @Nullable String remedy(String key) {
     return unsupported.contains(key)
         ? key + " is not supported in a swarm; remove the key"
         : refused.get(key);
   }
 
-  /** The keys of the section under {@code key}, in which misplaced keys are looked for. */
+  /**
+   * Declares the vocabulary of the nested section under {@code key}, so that {@link #nearest} can
+   * suggest its keys when they are misplaced.
+   */
   Vocabulary section(String key, Vocabulary keys) {
     sections.put(key, keys);
     return this;
@@ -81,27 +99,30 @@ final class Vocabulary {
     return known.contains(key);
   }
 
-  /** The keys that are read, in the order of declaration. */
+  /** Returns the supported keys, in the order of their declaration. */
   Set<String> known() {
     return known;
   }
 
-  /** Whether nothing is lost without a key. */
+  /** Returns whether the key is unsupported but can be ignored without a warning. */
   boolean isHarmless(String key) {
     return harmless.contains(key);
   }
 
-  /** Whether a key is read as what should stand in its place. */
+  /** Returns whether the reader converts the key to its swarm equivalent. */
   boolean translates(String key) {
     return translated.contains(key);
   }
 
-  /** Refused keys with their remedies. */
+  /** Returns the unsupported keys that have specific advice, mapped to that advice. */
   Map<String, String> refused() {
     return refused;
   }
 
-  /** The key that was probably meant: here, or in a section below. */
+  /**
+   * Returns the supported key that the user probably meant by an unknown key. A key of a nested
+   * section is returned with its path, such as {@code deploy.replicas}.
+   */
   Optional<String> nearest(String key) {
     List<String> candidates = new ArrayList<>(known);
     Map<String, String> places = new LinkedHashMap<>();

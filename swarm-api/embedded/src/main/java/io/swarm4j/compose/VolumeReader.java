@@ -3,14 +3,14 @@ package io.swarm4j.compose;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a volume of the top-level section {@code volumes}. */
+/** Reads one volume of the top-level {@code volumes} section. */
 final class VolumeReader {
   static final Vocabulary KEYS =
       Vocabulary.of("driver", "driver_opts", "labels", "external", "name");
 
   private VolumeReader() {}
 
-  /** What a node makes a volume from when the first task mounts it. */
+  /** The settings with which a node creates a volume when the first task mounts it. */
   record Settings(
       @Nullable String driver, Map<String, String> options, Map<String, String> labels) {}
 

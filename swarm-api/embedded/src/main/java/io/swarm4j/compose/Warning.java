@@ -1,11 +1,13 @@
 package io.swarm4j.compose;
 
 /**
- * Something in a compose file that is accepted, but that its author may not have meant.
+ * A warning about a part of a compose file that is accepted but may not do what its author
+ * intended.
  *
- * @param mark where it stands
- * @param path the key, such as {@code services.web.image}; empty for what is no key
- * @param message what was done, and how to say it clearly
+ * @param mark the file, line and column that the warning refers to
+ * @param path the path of the key, such as {@code services.web.image}; empty if the warning does
+ *     not concern a key
+ * @param message a description of how the setting was handled and of how to avoid the warning
  */
 public record Warning(Mark mark, String path, String message) {
 

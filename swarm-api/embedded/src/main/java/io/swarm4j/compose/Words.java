@@ -4,15 +4,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a command line into words as a shell does, without expanding anything. */
+/**
+ * Splits a command line into words as a shell does, but without expanding variables or wildcards.
+ */
 final class Words {
   private Words() {}
 
   /**
-   * Single quotes keep everything; a backslash keeps the next character, outside quotes and inside
-   * double ones; a {@code #} at the start of a word begins a comment.
+   * Splits a command line into words. Text in single quotes is taken literally. Elsewhere, a
+   * backslash escapes the next character. An unquoted {@code #} at the start of a word begins a
+   * comment.
    *
-   * @throws IllegalArgumentException if a quote is not closed
+   * @throws IllegalArgumentException if a quote is not closed or the line ends with a backslash
    */
   static List<String> split(String line) {
     List<String> words = new ArrayList<>();

@@ -6,23 +6,28 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * A node of a YAML document in which every node knows its place; aliases and merge keys are
- * resolved, scalars are not interpolated yet.
+ * A node of a YAML document, with its position in the file. Aliases and merge keys are already
+ * resolved, but variables in scalars are not yet substituted.
  */
 sealed interface Yaml {
-  /** What YAML takes for "no value" if it stands without quotes. */
+  /** The unquoted scalars that YAML interprets as null. */
   Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
 
-  /** Where it begins. */
+  /** Returns the position at which this node begins. */
   Mark mark();
 
-  /** Number of characters and nodes that it stands for when all aliases are written out. */
+  /** Returns the size of this node with all aliases expanded, counted as characters plus nodes. */
   long weight();
 
-  /** What it is, for messages. */
+  /** Returns the type of this node as error messages name it, such as "a list". */
   String kind();
 
-  /** A single value. */
+  /**
+   * A YAML scalar.
+   *
+   * @param plain whether the scalar is unquoted and not tagged as a string, so that it can mean
+   *     null
+   */
   record Scalar(Mark mark, String text, boolean plain) implements Yaml {
     boolean isNull() {
       return plain && NULLS.contains(text);
@@ -39,7 +44,7 @@ sealed interface Yaml {
     }
   }
 
-  /** A list. */
+  /** A YAML sequence, which error messages call a list. */
   record Sequence(Mark mark, List<Yaml> items, long weight) implements Yaml {
     @Override
     public String kind() {
@@ -47,10 +52,15 @@ sealed interface Yaml {
     }
   }
 
-  /** A mapping; entries in the order of the file, merged ones last. */
+  /**
+   * A YAML mapping. The entries are in the order of the file, followed by those that a merge key
+   * ({@code <<}) has added.
+   */
   record Mapping(Mark mark, Map<String, Entry> entries, long weight) implements Yaml {
 
-    /** Names all entries but those that were taken away. */
+    /**
+     * Passes each entry to {@code receiver}, except for the entries that are tagged {@code !reset}.
+     */
     void forEach(BiConsumer<String, Entry> receiver) {
       entries.forEach(
           (key, entry) -> {
@@ -67,9 +77,12 @@ sealed interface Yaml {
   }
 
   /**
-   * A value under a key, where the key stands, and what becomes of the value in files below.
+   * An entry of a mapping.
    *
-   * @param anchored whether the value has an anchor, and so is a template for other places
+   * @param mark the position of the key
+   * @param below how this entry affects the entry with the same key in earlier compose files
+   * @param anchored whether the value has a YAML anchor, which indicates a template for use
+   *     elsewhere in the file
    */
   record Entry(Mark mark, Yaml value, Below below, boolean anchored) {
     public Entry(Mark mark, Yaml value, Below below) {
@@ -81,12 +94,18 @@ sealed interface Yaml {
     }
   }
 
-  /** What becomes of a value when another file is laid over it. */
+  /**
+   * Specifies how an entry affects the entry with the same key in an earlier file when compose
+   * files are merged.
+   */
   enum Below {
     MERGED,
-    /** It counts no more, with the tag {@code !override}. */
+    /**
+     * The entry has the tag {@code !override} and replaces the earlier value instead of being
+     * merged with it.
+     */
     REPLACED,
-    /** It is taken away with its key, with the tag {@code !reset}. */
+    /** The entry has the tag {@code !reset} and removes the earlier entry. */
     REMOVED
   }
 }

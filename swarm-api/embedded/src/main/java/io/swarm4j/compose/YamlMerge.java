@@ -11,9 +11,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lays one compose file over another as the docker CLI does: mappings by key, ports by published
- * number, mounts by target, secrets and configs by source; commands are replaced and other lists
- * appended.
+ * Merges a compose file into an earlier one, as the docker CLI does. Mappings are merged by key,
+ * ports by published port, mounts by target, and secrets and configs by source. Commands are
+ * replaced, and other lists are appended.
  */
 final class YamlMerge {
   private static final String SERVICE = "services.*.";
@@ -26,7 +26,10 @@ final class YamlMerge {
   private final Map<String, Function<Yaml, String>> identities;
 
   /**
-   * @param filledIn puts the values of variables into a text
+   * Creates a merger.
+   *
+   * @param filledIn substitutes the variables in a text, so that ports, mounts and sources are
+   *     compared by their actual values
    */
   YamlMerge(UnaryOperator<String> filledIn) {
     this.filledIn = filledIn;
@@ -42,7 +45,10 @@ final class YamlMerge {
             item -> text(item, "source"));
   }
 
-  /** The file {@code base} with all that {@code over} says otherwise. */
+  /**
+   * Returns the result of merging {@code over} into {@code base}. The values of {@code over} take
+   * precedence.
+   */
   Yaml merge(Yaml base, Yaml over) {
     return merge("", base, over);
   }
@@ -76,8 +82,10 @@ final class YamlMerge {
   }
 
   /**
-   * A file of variables wins over all that the file below says, too, so that its variables cannot
-   * be merged by key before the former are read.
+   * Preserves the precedence of a service's variables across merged files. An {@code env_file} of
+   * the later file overrides even the {@code environment} of the earlier file, but env files are
+   * not read until after the merge. The earlier file's variables are therefore kept separately,
+   * under {@link EnvironmentReader#BELOW}.
    */
   private static void stackVariables(
       Map<String, Yaml.Entry> merged, Yaml.Mapping base, Yaml.Mapping over) {
@@ -97,7 +105,10 @@ final class YamlMerge {
     merged.put(EnvironmentReader.BELOW, new Yaml.Entry(base.mark(), below));
   }
 
-  /** What {@code base} says of variables, without what {@code over} replaces or takes away. */
+  /**
+   * Returns the {@code environment} and {@code env_file} entries of {@code base}, without the parts
+   * that {@code over} replaces with {@code !override} or removes with {@code !reset}.
+   */
   private static Yaml.Mapping variables(Yaml.Mapping base, Yaml.Mapping over) {
     Map<String, Yaml.Entry> left = new LinkedHashMap<>();
     for (String key : EnvironmentReader.KEYS) {
@@ -116,7 +127,10 @@ final class YamlMerge {
     return new Yaml.Mapping(base.mark(), left, 1);
   }
 
-  /** What is below, without the names that a mapping above takes away. */
+  /**
+   * Returns a copy of the mapping or {@code NAME=value} list {@code below} without the names that
+   * {@code above} removes with {@code !reset}.
+   */
   private static Yaml without(Yaml below, Yaml above) {
     if (!(above instanceof Yaml.Mapping mapping)) {
       return below;
@@ -139,7 +153,8 @@ final class YamlMerge {
 
   private Yaml mappings(String path, Yaml.Mapping base, Yaml.Mapping over) {
     Map<String, Yaml.Entry> entries = new LinkedHashMap<>(base.entries());
-    boolean named = !path.isEmpty() && path.indexOf('.') < 0; // such as services
+    // In a top-level section such as "services", the keys are names that the user chose.
+    boolean named = !path.isEmpty() && path.indexOf('.') < 0;
     over.entries()
         .forEach(
             (key, above) ->
@@ -173,7 +188,7 @@ final class YamlMerge {
   private Yaml lists(String path, List<Yaml> base, List<Yaml> over, Yaml first) {
     Function<Yaml, String> identity = identities.getOrDefault(path, YamlMerge::whole);
     Map<String, Yaml> merged = new LinkedHashMap<>();
-    // what one file says twice is for the reader to judge
+    // Keep duplicates within one file, so that the reader can report them.
     base.forEach(item -> merged.put(free(merged, identity.apply(item)), item));
     Set<String> before = Set.copyOf(merged.keySet());
     for (Yaml item : over) {
@@ -195,7 +210,10 @@ final class YamlMerge {
     return item instanceof Yaml.Scalar scalar ? scalar.text() : "\n" + item.mark();
   }
 
-  /** The items of a list, of a single value, or of a mapping written as {@code name=value}. */
+  /**
+   * Returns the node as a list. A scalar becomes a list of one item, and a mapping becomes a list
+   * of {@code name=value} items.
+   */
   private static List<Yaml> items(Yaml node) {
     if (node instanceof Yaml.Sequence sequence) {
       return sequence.items();
@@ -214,7 +232,10 @@ final class YamlMerge {
     return items;
   }
 
-  /** What a text item is, or a mapping says under a key; empty if nothing. */
+  /**
+   * Returns the text of a scalar item, or the text under {@code key} of a mapping item, with
+   * variables substituted. Returns an empty string if there is no such text.
+   */
   private String text(Yaml item, String key) {
     Yaml value =
         item instanceof Yaml.Mapping mapping && mapping.entries().containsKey(key)

@@ -28,11 +28,15 @@ import org.snakeyaml.engine.v2.parser.ParserImpl;
 import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
- * Builds the tree of a YAML text from parser events, because the places of all keys and values are
- * needed, and depth and aliases must be bounded on the way.
+ * Parses a YAML text into a tree of {@link Yaml} nodes. The tree is built directly from parser
+ * events, in order to keep the position of every key and value and to limit nesting and alias
+ * expansion during parsing.
  */
 final class YamlReader {
-  /** What a line is told to be that is indented too far, or whose value holds a colon. */
+  /**
+   * The parser's error message for a line that is indented too far or whose unquoted value contains
+   * a colon.
+   */
   private static final String MISPLACED = "mapping values are not allowed here";
 
   private static final String CORE_TAG = "tag:yaml.org,2002:";
@@ -40,7 +44,9 @@ final class YamlReader {
       Set.of("str", "int", "float", "bool", "null", "map", "seq");
   private static final String MERGE = "<<";
 
-  /** Tags of values that are not merged with those of other files. */
+  /**
+   * The YAML tags that prevent a value from being merged with the value in an earlier compose file.
+   */
   private static final Map<String, Yaml.Below> BELOW =
       Map.of("!override", Yaml.Below.REPLACED, "!reset", Yaml.Below.REMOVED);
 
@@ -65,10 +71,11 @@ final class YamlReader {
   }
 
   /**
-   * Reads the one document of {@code text}; duplicate keys are reported to {@code faults}.
+   * Parses a text that contains exactly one YAML document. Duplicate keys are reported to {@code
+   * faults}.
    *
-   * @throws ComposeException if the text is no YAML, has no document or several, or goes beyond the
-   *     bounds
+   * @throws ComposeException if the text is not valid YAML, has no document or several, or exceeds
+   *     the {@link Limits}
    */
   static Yaml read(String file, String text, Consumer<ComposeFault> faults) {
     YamlReader reader = null;
@@ -100,18 +107,18 @@ final class YamlReader {
   }
 
   private Yaml document() {
-    next(); // start of the stream
+    next(); // Skip the stream start event.
     if (next().getEventId() == Event.ID.StreamEnd) {
       throw refuse(last, Code.MISSING, "the file is empty; write at least one service");
     }
     Yaml root = node(next(), 0);
-    next(); // end of the document
+    next(); // Skip the document end event.
     while (next().getEventId() != Event.ID.StreamEnd) {
       Mark begin = last;
       if (!isEmpty(next())) {
         throw refuse(begin, Code.INVALID, "a second document begins here; one file is one stack");
       }
-      next(); // end of a document without content, as after a closing ---
+      next(); // Skip the end of an empty document, such as one that follows a trailing "---".
     }
     return root;
   }
@@ -225,7 +232,10 @@ final class YamlReader {
     return new Yaml.Mapping(mark, entries, weight);
   }
 
-  /** Keys that are there win over merged ones, and earlier merged mappings over later ones. */
+  /**
+   * Applies a merge key ({@code <<}) to the entries of a mapping. Existing keys take precedence
+   * over merged keys, and earlier merged mappings take precedence over later ones.
+   */
   private static void merge(Map<String, Yaml.Entry> entries, Yaml.Entry merge) {
     List<Yaml> sources =
         merge.value() instanceof Yaml.Sequence several ? several.items() : List.of(merge.value());
@@ -277,7 +287,7 @@ final class YamlReader {
         .orElse(new Mark(file, 1, 1));
   }
 
-  /** The place of a character that the parser only knows the number of. */
+  /** Converts a character index in the text to a line and column. */
   private static Mark at(String file, String text, int position) {
     String before = text.substring(0, Math.min(Math.max(position, 0), text.length()));
     int line = (int) before.chars().filter(c -> c == '\n').count() + 1;

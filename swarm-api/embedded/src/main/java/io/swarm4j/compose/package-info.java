@@ -1,8 +1,10 @@
 /**
- * Compose files read into specs: strict, with the file, line and column of everything that is
- * wrong.
+ * Reads compose files into service, network, secret and config specs. Errors and warnings name
+ * their file, line and column.
  *
- * <p>{@link io.swarm4j.compose.ComposeFile} is the entry; it reads and checks, and applies nothing.
+ * <p>Start with {@link io.swarm4j.compose.ComposeFile}. This package only reads and validates
+ * files; use {@link io.swarm4j.Stacks} to deploy the result. See {@code docs/compose.md} in the
+ * manual.
  */
 @NullMarked
 package io.swarm4j.compose;
